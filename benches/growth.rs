@@ -12,7 +12,7 @@ use std::time::Instant;
 
 use prova::kernel::{SimTime, Span};
 use prova::lab::{Run, RunOptions};
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use serde_json::{Value, json};
 
@@ -211,7 +211,8 @@ impl Case {
 /// Plays a scenario to its end, or to `stop` before it: the seconds that took, and the events delivered.
 fn play(text: &str, stop: SimTime) -> (f64, u64) {
     let start = Instant::now();
-    let loaded = load(&["case.ron"], &Overrides::default(), &Texts::new().with("case.ron", text));
+    let loaded =
+        load(&["case.ron"], &Overrides::default(), &InMemorySources::new().with("case.ron", text));
     let plan = Arc::new(loaded.value.expect("a generated scenario is valid"));
     let end = plan.until.min(stop);
     let mut run = Run::new(plan, RunOptions::default()).expect("a checked plan is built");

@@ -14,7 +14,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::load::{Loaded, LoadedDump, action_with_objects};
 use crate::scenario::plan::APPLY_AT;
-use crate::scenario::source::{Files, Place, ReadError, Sources};
+use crate::scenario::source::{ReadError, SourceFiles, SourceLocation, Sources};
 use crate::scenario::{Overrides, Plan};
 use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Command, Finding};
@@ -65,7 +65,7 @@ pub enum AskError {
     /// The question does not apply to this cluster.
     NotApplicable(String),
     /// An input file has errors.
-    Invalid(Vec<Diagnostic>, Files),
+    Invalid(Vec<Diagnostic>, SourceFiles),
     /// The cluster cannot be simulated.
     CannotSimulate(String),
 }
@@ -393,8 +393,10 @@ fn point_at_manifests(loaded: &mut Loaded<Plan>, manifests: &[String]) {
             loaded.files.get(diagnostic.place.file).is_some_and(|file| file.name == SCENARIO);
         let is_named = |name: &&String| diagnostic.args.contains(&("file", name.as_str().into()));
         if let Some(name) = manifests.iter().find(is_named).filter(|_| is_generated) {
-            diagnostic.place =
-                Place { file: loaded.files.add(name.as_str(), ""), ..Place::default() };
+            diagnostic.place = SourceLocation {
+                file: loaded.files.add(name.as_str(), ""),
+                ..SourceLocation::default()
+            };
         }
     }
 }

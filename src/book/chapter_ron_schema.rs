@@ -8,8 +8,8 @@ use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::expect::predicate::{PodsPredicate, Predicate};
 use crate::scenario::ron;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::scenario::source::Files;
-use crate::scenario::syntax_tree::deserializer::{self, Cx};
+use crate::scenario::source::SourceFiles;
+use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 use super::distribution_figures::DistributionFigureSpec;
@@ -271,13 +271,13 @@ pub struct SliderSpec {
 #[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Vec<ChapterSpec>> {
     let (mut files, mut diagnostics) =
-        (Files::new(), crate::scenario::diagnostic::Diagnostics::default());
+        (SourceFiles::new(), crate::scenario::diagnostic::Diagnostics::default());
     let id = files.add(name, text);
     let mut value = None;
     if let Some(file) = files.get(id).cloned()
         && let Some(tree) = ron::read(&file, id, &mut diagnostics)
     {
-        let mut cx = Cx::new(&file, id);
+        let mut cx = DeserializeContext::new(&file, id);
         value = deserializer::read::<ChapterSpec>(&tree, "stages", &mut cx).map(|spec| vec![spec]);
         diagnostics.extend(std::mem::take(&mut cx.found));
     }

@@ -9,8 +9,8 @@ use crate::api::Object;
 use crate::kernel::{SimTime, Span};
 use crate::lab::Timeline;
 use crate::scenario::diagnostic::Diagnostics;
-use crate::scenario::source::{Files, Texts};
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::source::{InMemorySources, SourceFiles};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::scenario::yaml;
 use crate::texts::book_listings::Listing;
 use crate::texts::{Key as _, Lang};
@@ -38,8 +38,11 @@ impl BookSources {
         if jobs.is_empty() {
             return Vec::new();
         }
-        let empty =
-            load_plan("empty.ron", (None, &[]), &Texts::new().with("empty.ron", EMPTY_SCENARIO));
+        let empty = load_plan(
+            "empty.ron",
+            (None, &[]),
+            &InMemorySources::new().with("empty.ron", EMPTY_SCENARIO),
+        );
         let mut empty = empty.and_then(|plan| extended_timeline(plan, false));
         empty.iter_mut().for_each(|empty| empty.seek(BOOT_TIME));
         let jobs = jobs.into_iter().map(|job| (job, empty.clone())).collect();
@@ -66,7 +69,7 @@ impl BookSources {
             applied.extend(plan.objects.iter().chain(later).map(Object::to_json));
         }
         let listed = parse_documents(manifest.yaml);
-        let objects: Vec<Json> = listed.iter().map(Node::json).collect();
+        let objects: Vec<Json> = listed.iter().map(SyntaxNode::json).collect();
         let others =
             page.iter().flat_map(|manifest| parse_documents(manifest.yaml)).map(|node| node.json());
         for object in prerequisites(&objects, others.chain(applied.iter().cloned())) {
@@ -104,8 +107,8 @@ fn submit_manifest(
 }
 
 /// The documents of a YAML text; kubectl reports its syntax errors.
-pub(super) fn parse_documents(text: &str) -> Vec<Node> {
-    let mut files = Files::new();
+pub(super) fn parse_documents(text: &str) -> Vec<SyntaxNode> {
+    let mut files = SourceFiles::new();
     let id = files.add("manifest.yaml", format!("{text}\n"));
     let Some(file) = files.get(id) else { return Vec::new() };
     let documents = yaml::read(file, (id, file.whole()), &mut Diagnostics::default());
@@ -152,7 +155,7 @@ fn prerequisites(objects: &[Json], context: impl Iterator<Item = Json>) -> Vec<J
 ///
 /// Errors: the offset in the YAML and a description of the mismatch.
 fn check_matches_scenario(
-    listed: &Node,
+    listed: &SyntaxNode,
     applied: &[Json],
     scenario: &str,
     lang: Lang,
@@ -187,7 +190,7 @@ struct FieldMismatch {
 
 /// Finds the first mismatch. The listing may omit fields and objects in lists; a list of scalars is compared
 /// as one value. The YAML parser limits the depth.
-fn first_mismatch(listed: &Node, applied: &Json, path: &str) -> Option<FieldMismatch> {
+fn first_mismatch(listed: &SyntaxNode, applied: &Json, path: &str) -> Option<FieldMismatch> {
     let json = listed.json();
     let mismatch = || FieldMismatch {
         offset: listed.span.start,

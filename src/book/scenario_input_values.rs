@@ -5,8 +5,8 @@ use serde::Deserialize;
 use crate::cluster::Configs;
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::source::{Files, Sources};
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::source::{SourceFiles, Sources};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::scenario::{ron, settings};
 
 use super::scenario_measurements::{SCALE, load_plan};
@@ -126,16 +126,16 @@ pub(super) fn parse_amount(text: &str) -> Option<u64> {
 /// Reads the number at `path` in a RON file.
 fn read_ron_number(name: &str, path: &str, sources: &dyn Sources) -> Result<u64, String> {
     let text = sources.read(name).map_err(|_| format!("{name} okunamadı"))?;
-    let mut files = Files::new();
+    let mut files = SourceFiles::new();
     let id = files.add(name, text.as_str());
     let tree = files.get(id).and_then(|file| ron::read(file, id, &mut Diagnostics::default()));
     let node = tree.as_ref().and_then(|tree| path.split('.').try_fold(tree, child_node));
     node.and_then(node_to_number).ok_or_else(|| format!("{name} içinde `{path}` diye bir sayı yok"))
 }
 
-fn child_node<'n>(node: &'n Node, step: &str) -> Option<&'n Node> {
-    let is_named = |item: &&Node| {
-        ["name", "id"].iter().any(|key| item.get(key).and_then(Node::text) == Some(step))
+fn child_node<'n>(node: &'n SyntaxNode, step: &str) -> Option<&'n SyntaxNode> {
+    let is_named = |item: &&SyntaxNode| {
+        ["name", "id"].iter().any(|key| item.get(key).and_then(SyntaxNode::text) == Some(step))
     };
     match step.parse::<usize>() {
         Ok(index) => node.items().get(index),
@@ -143,7 +143,7 @@ fn child_node<'n>(node: &'n Node, step: &str) -> Option<&'n Node> {
     }
 }
 
-fn node_to_number(node: &Node) -> Option<u64> {
+fn node_to_number(node: &SyntaxNode) -> Option<u64> {
     if let Value::Seq(items) = &node.value {
         return Some(items.len() as u64 * SCALE);
     }
@@ -157,7 +157,7 @@ fn node_to_number(node: &Node) -> Option<u64> {
 mod tests {
     use super::*;
     use crate::book::chapter_ron_schema;
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
 
     #[test]
     fn inputs_come_from_the_scenario_or_the_defaults() {
@@ -176,7 +176,8 @@ mod tests {
             (name: "i", run: "t", of: scenario("steps.2.at")),
             (name: "j", run: "t", of: setting("no-such-flag")),
         ])"#;
-        let sources = Texts::new().with("scenarios/t.ron", scenario).with("x.ron", chapter_file);
+        let sources =
+            InMemorySources::new().with("scenarios/t.ron", scenario).with("x.ron", chapter_file);
         let stages = chapter_ron_schema::parse("x.ron", chapter_file).value.expect("readable");
         let found = stages[0].inputs.iter().map(|input| value(input, "x.ron", &sources).ok());
         let found: Vec<Option<u64>> = found.collect();

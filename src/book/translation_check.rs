@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::course::chapter::FrontMatter;
-use crate::scenario::syntax_tree::Node;
+use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::book_pages::Check;
 use crate::texts::{Key as _, Lang};
 
@@ -149,7 +149,7 @@ fn signature(directive: &Directive<'_>) -> Option<String> {
         "elle" | "terim" => return None,
         "kubectl" => listings::block_key(directive).replace('\n', "; "),
         "manifest" => {
-            let objects: Vec<_> = parse_documents(body).iter().map(Node::json).collect();
+            let objects: Vec<_> = parse_documents(body).iter().map(SyntaxNode::json).collect();
             format!("{args} {}", serde_json::Value::from(objects))
         }
         "tahmin" => format!(

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::course::course_note_corrections::Correction;
 use crate::scenario::diagnostic::Diagnostics;
-use crate::scenario::source::Files;
+use crate::scenario::source::SourceFiles;
 use crate::scenario::{Loaded, ron};
 
 use super::chapter_ron_schema::{ChapterSpec, LaneSource};
@@ -23,7 +23,7 @@ pub(super) struct TranslationOverlay {
 
 /// Parses an overlay. An entry whose value is empty or not a string counts as missing.
 pub(super) fn parse(name: &str, text: &str) -> Loaded<TranslationOverlay> {
-    let (mut files, mut diagnostics) = (Files::new(), Diagnostics::default());
+    let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::default());
     let id = files.add(name, text);
     let tree = files.get(id).and_then(|file| ron::read(file, id, &mut diagnostics));
     let (mut overlay, mut last_line) = (TranslationOverlay::default(), 1);

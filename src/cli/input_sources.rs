@@ -16,9 +16,9 @@ use crate::course::embedded_assets;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::load::{KUSTOMIZED, is_manifest, looks_like_scenario};
-use crate::scenario::normalize_windows_paths::portable;
+use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::{ReadError, Sources};
-use crate::scenario::text_encoding::{Decoded, decode};
+use crate::scenario::text_encoding::{DecodedFile, decode};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
@@ -136,7 +136,7 @@ impl InputSources {
     fn store_piped(
         &mut self,
         input: &str,
-        decoded: std::io::Result<Decoded>,
+        decoded: std::io::Result<DecodedFile>,
         lang: Lang,
     ) -> Result<String, InputArgError> {
         let decoded = decoded.map_err(|error| {
@@ -153,8 +153,10 @@ impl InputSources {
         Ok(name)
     }
 
-    fn record_encoding(&self, name: &str, decoded: Decoded) -> String {
-        self.guessed.borrow_mut().extend(decoded.guessed.map(|guess| (name.to_owned(), guess)));
+    fn record_encoding(&self, name: &str, decoded: DecodedFile) -> String {
+        self.guessed
+            .borrow_mut()
+            .extend(decoded.guessed_encoding.map(|guess| (name.to_owned(), guess)));
         decoded.text
     }
 
@@ -313,7 +315,7 @@ fn manifests_in(name: &str, lang: Lang) -> Result<Vec<String>, InputArgError> {
 pub(super) fn list_dir(folder: &str) -> std::io::Result<Vec<String>> {
     let entries = std::fs::read_dir(folder)?;
     let mut paths: Vec<String> =
-        entries.filter_map(|entry| Some(portable(entry.ok()?.path().to_str()?))).collect();
+        entries.filter_map(|entry| Some(normalize_path(entry.ok()?.path().to_str()?))).collect();
     paths.sort_unstable();
     Ok(paths)
 }

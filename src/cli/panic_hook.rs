@@ -68,7 +68,7 @@ mod tests {
 
     use super::*;
     use crate::scenario::load;
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
 
     /// The hook exits the process, so `body` runs in a child: the test binary itself, with an extra filter
     /// that matches no test and marks it as the child.
@@ -92,7 +92,7 @@ mod tests {
         let text = r#"(title: "t", until: "1s", cluster: (nodes: [(name: "n1")]))"#;
         let settings = vec!["pre-vote=false".to_owned()];
         let overrides = Overrides { settings, ..Overrides::default() };
-        let sources = Texts::new().with("my test.ron", text);
+        let sources = InMemorySources::new().with("my test.ron", text);
         let plan = load(&["my test.ron"], &overrides, &sources).value.unwrap();
         set_sweep_input(&["my test.ron".to_owned()], &overrides);
         let result =

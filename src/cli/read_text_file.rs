@@ -6,7 +6,7 @@ use std::io::{Error, ErrorKind, Read, Result};
 use std::path::Path;
 
 use crate::scenario::limits::{FILE_BYTES, OBJECT_BYTES, mebibytes};
-use crate::scenario::text_encoding::{Decoded, decode};
+use crate::scenario::text_encoding::{DecodedFile, decode};
 use crate::texts::diagnostics::input::InputLimitMessage;
 use crate::texts::{Key as _, Lang};
 
@@ -47,7 +47,7 @@ pub(super) fn read(path: impl AsRef<Path>) -> Result<String> {
 /// The text of a file with its encoding.
 ///
 /// Errors: any I/O error, or an exceeded size limit.
-pub(super) fn read_decoded(path: impl AsRef<Path>) -> Result<Decoded> {
+pub(super) fn read_decoded(path: impl AsRef<Path>) -> Result<DecodedFile> {
     let file = File::open(path)?;
     let metadata = file.metadata()?;
     if !metadata.is_file() {
@@ -64,12 +64,12 @@ pub(super) fn read_decoded(path: impl AsRef<Path>) -> Result<Decoded> {
 /// The text of the standard input with its encoding.
 ///
 /// Errors: any I/O error, or an exceeded size limit.
-pub(super) fn stdin() -> Result<Decoded> {
+pub(super) fn stdin() -> Result<DecodedFile> {
     read_stream(std::io::stdin().lock())
 }
 
 /// Reads in chunks, because a pipe or device has no size and may never end.
-fn read_stream(mut reader: impl Read) -> Result<Decoded> {
+fn read_stream(mut reader: impl Read) -> Result<DecodedFile> {
     let mut bytes = Vec::new();
     loop {
         let start = bytes.len();

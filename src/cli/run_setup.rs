@@ -12,7 +12,7 @@ use crate::scenario::Plan;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::load;
 use crate::scenario::render_diagnostics;
-use crate::scenario::source::Files;
+use crate::scenario::source::SourceFiles;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
@@ -105,7 +105,7 @@ fn sequential_apply_note(plan: &Plan, lang: Lang) -> Option<String> {
 }
 
 /// An unreadable file on the command line is an I/O error, not an invalid scenario.
-fn load_exit_code(diagnostics: &[Diagnostic], files: &Files, names: &[String]) -> CliExit {
+fn load_exit_code(diagnostics: &[Diagnostic], files: &SourceFiles, names: &[String]) -> CliExit {
     let unreadable = [&file_texts::FILE_NOT_FOUND, &file_texts::FILE_UNREADABLE];
     let is_unreadable_input = |diagnostic: &Diagnostic| {
         let file = files.get(diagnostic.place.file);
@@ -118,7 +118,7 @@ fn load_exit_code(diagnostics: &[Diagnostic], files: &Files, names: &[String]) -
 /// Prints the diagnostics as JSON on stdout, or as text on stderr.
 pub(super) fn show_errors(
     diagnostics: &[Diagnostic],
-    files: &Files,
+    files: &SourceFiles,
     json: bool,
     screen: &mut CliScreen,
 ) {

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::source::{Place, Span};
+use crate::scenario::source::{SourceLocation, Span};
 use crate::texts::Lang;
 use crate::texts::diagnostics::course as codes;
 
@@ -89,7 +89,7 @@ pub fn parse(name: &str, text: &str) -> Loaded<Chapter> {
     let mut loader = RonLoader::default();
     let Some((from, to)) = front_matter_range(text) else {
         let file = loader.add(name, text);
-        let location = Place { file, span: Span::new(0, 0) };
+        let location = SourceLocation { file, span: Span::new(0, 0) };
         loader
             .diagnostics
             .push(Diagnostic::error(&codes::MISSING_CHAPTER_HEADER, location).arg("file", name));
@@ -106,7 +106,7 @@ pub fn parse(name: &str, text: &str) -> Loaded<Chapter> {
     let file_id = loader.add(name, text);
     let (passages, invalid) = parse_passages(&text[body..], body);
     for span in invalid {
-        let location = Place { file: file_id, span };
+        let location = SourceLocation { file: file_id, span };
         let found = text[span.start..span.end].to_owned();
         loader
             .diagnostics

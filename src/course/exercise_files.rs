@@ -8,7 +8,7 @@ use crate::scenario::diagnostic::{Arg, Diagnostic, Severity};
 use crate::scenario::load::action_with_objects;
 use crate::scenario::plan::Plan;
 use crate::scenario::schema::{ManifestSource, Scenario};
-use crate::scenario::source::{FileId, Place, ReadError, Sources, Texts, join};
+use crate::scenario::source::{FileId, InMemorySources, ReadError, SourceLocation, Sources, join};
 use crate::scenario::steps::Action;
 use crate::texts::{Key as _, Lang};
 
@@ -169,9 +169,9 @@ impl Exercise {
     }
 
     /// Builds an in-memory workspace with `texts` as the learner's files.
-    pub(super) fn workspace_with(&self, texts: Vec<String>) -> Texts {
+    pub(super) fn workspace_with(&self, texts: Vec<String>) -> InMemorySources {
         let files = self.learner_paths().into_iter().zip(texts);
-        files.fold(Texts::new(), |workspace, (name, text)| workspace.with(name, text))
+        files.fold(InMemorySources::new(), |workspace, (name, text)| workspace.with(name, text))
     }
 
     pub(super) fn applies_learner_manifest(&self, action: &Action) -> bool {
@@ -203,7 +203,7 @@ impl Sources for ExerciseSources<'_> {
         if self.exercise.learner_paths().iter().any(|path| path == name) {
             return self.disk.read(name);
         }
-        embedded_assets::WorkspaceSources { disk: &Texts::new() }.read(name)
+        embedded_assets::WorkspaceSources { disk: &InMemorySources::new() }.read(name)
     }
 }
 
@@ -237,7 +237,10 @@ fn relocate_diagnostics(loaded: &mut Loaded<Submission>, paths: &[String]) {
     // A file that is not a manifest was never loaded, so it has no text to quote.
     let mut top_of = |name: &String| {
         let existing = files.iter().position(|file| file.name == *name).map(FileId);
-        Place { file: existing.unwrap_or_else(|| files.add(name, "")), ..Place::default() }
+        SourceLocation {
+            file: existing.unwrap_or_else(|| files.add(name, "")),
+            ..SourceLocation::default()
+        }
     };
     let is_hidden = |diagnostic: &Diagnostic| diagnostic.place.file == FileId(0);
     for diagnostic in diagnostics.iter_mut().filter(|diagnostic| is_hidden(diagnostic)) {

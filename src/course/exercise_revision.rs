@@ -12,7 +12,7 @@ use std::fmt::Write as _;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::schema::Scenario;
 use crate::scenario::source::{Sources, join};
-use crate::scenario::syntax_tree::{Name, Node, Value};
+use crate::scenario::syntax_tree::{Identifier, SyntaxNode, Value};
 use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang, fold};
 
@@ -199,15 +199,15 @@ pub fn fingerprint(exercise: &Exercise) -> String {
     learner_progress::fingerprint(&text)
 }
 
-fn parse_asset(path: &str) -> Option<Node> {
+fn parse_asset(path: &str) -> Option<SyntaxNode> {
     let mut loader = RonLoader::default();
     let id = loader.add(path, embedded_assets::text(path)?);
     loader.parse_tree(id)
 }
 
 /// Appends the canonical form of a value from `file`.
-fn write_canonical(node: &Node, file: &str, out: &mut String) {
-    let name = |name: &Option<Name>| name.as_ref().map(|name| name.text.clone());
+fn write_canonical(node: &SyntaxNode, file: &str, out: &mut String) {
+    let name = |name: &Option<Identifier>| name.as_ref().map(|name| name.text.clone());
     let label = match &node.value {
         Value::Null | Value::Seq(_) | Value::Map(_) => String::new(),
         Value::Bool(value) => value.to_string(),

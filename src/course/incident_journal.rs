@@ -14,7 +14,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::load::{action, action_with_objects};
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::source::{self, Place, ReadError, Sources};
+use crate::scenario::source::{self, ReadError, SourceLocation, Sources};
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::contradictions::BAD_KUBECTL;
@@ -80,7 +80,8 @@ pub(super) fn load(exercise: &Exercise, disk: &dyn Sources) -> Loaded<Submission
             script.parse_line(line.trim(), &mut lines.by_ref().map(|(_, line)| line))
         {
             let start = source.line_start(number + 1);
-            let location = Place { file, span: source::Span::new(start, start + line.len()) };
+            let location =
+                SourceLocation { file, span: source::Span::new(start, start + line.len()) };
             reading.diagnostics.push(Diagnostic::error(&BAD_KUBECTL, location).arg("why", error));
             return reading.finish(None);
         }

@@ -4,7 +4,7 @@ use crate::kernel::OrderedMap;
 use crate::scenario::Loaded;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::Sources;
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::texts::fold;
 
 use super::ron_loader::RonLoader;
@@ -59,7 +59,7 @@ pub fn load(name: &str, sources: &dyn Sources) -> Loaded<LearnerAnswers> {
 }
 
 #[expect(clippy::cast_precision_loss, reason = "answers of people are small numbers")]
-fn parse_answer(node: &Node) -> LearnerAnswer {
+fn parse_answer(node: &SyntaxNode) -> LearnerAnswer {
     match &node.value {
         Value::Int(number) => LearnerAnswer::Number(*number as f64),
         Value::Float(number) => LearnerAnswer::Number(*number),
@@ -85,7 +85,7 @@ fn parse_text(text: &str) -> LearnerAnswer {
     }
 }
 
-fn parse_list(items: &[Node]) -> LearnerAnswer {
+fn parse_list(items: &[SyntaxNode]) -> LearnerAnswer {
     let words: Vec<LearnerAnswer> = items.iter().map(parse_answer).collect();
     if words.is_empty() || words.contains(&LearnerAnswer::Hole) {
         return LearnerAnswer::Hole;
@@ -96,13 +96,13 @@ fn parse_list(items: &[Node]) -> LearnerAnswer {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
 
     #[test]
     fn parses_numbers_durations_words_and_lists() {
         let text =
             "(a: 50, b: \"1m\", c: \"n2\", d: None, e: \"?\", f: [\"x\", \"y\"], g: [\"?\"])";
-        let sources = Texts::new().with("a.ron", text);
+        let sources = InMemorySources::new().with("a.ron", text);
         let answers = load("a.ron", &sources).value.unwrap_or_default();
         let displayed: Vec<String> = answers.values().map(LearnerAnswer::shown).collect();
         assert_eq!(displayed, ["50", "60", "n2", "?", "?", "x, y", "?"]);

@@ -6,9 +6,9 @@ use std::fmt::Write as _;
 use crate::kernel::{OrderedMap, fnv};
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::format_version::LaterVersion;
-use crate::scenario::source::{Place, SourceFile};
-use crate::scenario::syntax_tree::{Entry, Node, Value};
+use crate::scenario::format_version::NewerFormatVersion;
+use crate::scenario::source::{SourceFile, SourceLocation};
+use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::texts::diagnostics::course as codes;
 
 use super::grading::{GradeReport, Submission};
@@ -228,13 +228,13 @@ pub fn parse(name: &str, text: &str) -> Loaded<LearnerProgress> {
     let tree = reading.parse_tree(id);
     let file = reading.files.get(id).cloned();
     let progress = tree.zip(file).and_then(|(tree, file)| {
-        if let Some(later) = LaterVersion::of_tree(&tree, VERSION) {
+        if let Some(later) = NewerFormatVersion::from_tree(&tree, VERSION) {
             reading.diagnostics.push(later.error(&codes::PROGRESS_VERSION, id));
             return None;
         }
         let parsed = parse_progress(&tree, &file);
         if parsed.is_none() {
-            let location = Place { file: id, span: tree.span };
+            let location = SourceLocation { file: id, span: tree.span };
             reading
                 .diagnostics
                 .push(Diagnostic::error(&codes::BAD_PROGRESS, location).arg("file", name));
@@ -244,11 +244,11 @@ pub fn parse(name: &str, text: &str) -> Loaded<LearnerProgress> {
     reading.finish(progress)
 }
 
-fn parse_progress(tree: &Node, file: &SourceFile) -> Option<LearnerProgress> {
+fn parse_progress(tree: &SyntaxNode, file: &SourceFile) -> Option<LearnerProgress> {
     if !matches!(tree.value, Value::Fields(..)) {
         return None;
     }
-    tree.get("version").and_then(Node::int)?;
+    tree.get("version").and_then(SyntaxNode::int)?;
     let mut progress = LearnerProgress::default();
     for entry in tree.entries() {
         match entry.key.as_str() {
@@ -266,11 +266,11 @@ fn parse_progress(tree: &Node, file: &SourceFile) -> Option<LearnerProgress> {
     Some(progress)
 }
 
-pub(super) fn source_text(node: &Node, file: &SourceFile) -> String {
+pub(super) fn source_text(node: &SyntaxNode, file: &SourceFile) -> String {
     file.slice(node.span).to_owned()
 }
 
-fn parse_record(node: &Node, file: &SourceFile) -> Option<ExerciseRecord> {
+fn parse_record(node: &SyntaxNode, file: &SourceFile) -> Option<ExerciseRecord> {
     let mut record = ExerciseRecord::default();
     node.entries().iter().try_for_each(|entry| parse_field(&mut record, entry, file))?;
     Some(record)
@@ -279,7 +279,7 @@ fn parse_record(node: &Node, file: &SourceFile) -> Option<ExerciseRecord> {
 /// Parses one field into `record`. Returns `None` if the value is invalid.
 pub(super) fn parse_field(
     record: &mut ExerciseRecord,
-    entry: &Entry,
+    entry: &MapEntry,
     file: &SourceFile,
 ) -> Option<()> {
     let value = &entry.value;

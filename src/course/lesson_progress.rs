@@ -6,7 +6,7 @@
 use std::fmt::Write as _;
 
 use crate::kernel::OrderedMap;
-use crate::scenario::syntax_tree::Node;
+use crate::scenario::syntax_tree::SyntaxNode;
 
 use super::learner_progress::{VERSION, quoted};
 use super::ron_loader::RonLoader;
@@ -140,23 +140,23 @@ impl LessonProgress {
         let file = reading.add("", text);
         let tree = reading.parse_tree(file).filter(|_| !reading.diagnostics.has_errors())?;
         tree.get("version")?.int().filter(|version| *version == VERSION)?;
-        let last = tree.get("last").and_then(Node::text).unwrap_or_default().to_owned();
+        let last = tree.get("last").and_then(SyntaxNode::text).unwrap_or_default().to_owned();
         Some(LessonProgress { last, chapters: parse_map(&tree, "chapters", parse_record)? })
     }
 }
 
 fn parse_map<T>(
-    node: &Node,
+    node: &SyntaxNode,
     key: &str,
-    value: impl Fn(&Node) -> Option<T>,
+    value: impl Fn(&SyntaxNode) -> Option<T>,
 ) -> Option<OrderedMap<String, T>> {
-    let all = node.get(key).map(Node::entries).unwrap_or_default().iter();
+    let all = node.get(key).map(SyntaxNode::entries).unwrap_or_default().iter();
     all.map(|entry| Some((entry.key.clone(), value(&entry.value)?))).collect()
 }
 
-fn parse_record(node: &Node) -> Option<ChapterRecord> {
-    let number = |node: &Node| usize::try_from(node.int()?).ok();
-    let outcome = |node: &Node| {
+fn parse_record(node: &SyntaxNode) -> Option<ChapterRecord> {
+    let number = |node: &SyntaxNode| usize::try_from(node.int()?).ok();
+    let outcome = |node: &SyntaxNode| {
         let all = [AnswerOutcome::Made, AnswerOutcome::Wrong, AnswerOutcome::Right];
         all.into_iter().find(|outcome| node.text() == Some(outcome.as_str()))
     };

@@ -4,7 +4,7 @@
 //! `"14-b-alarmi-kisalt": (`, and parses it separately, so a missing bracket, truncation or stray lines
 //! affect no other record.
 
-use crate::scenario::format_version::LaterVersion;
+use crate::scenario::format_version::NewerFormatVersion;
 
 use super::learner_progress::{
     ExerciseRecord, FIELDS, LearnerProgress, VERSION, parse, parse_field, source_text,
@@ -27,7 +27,7 @@ pub struct RecoveredProgress {
 #[must_use]
 pub fn recover(name: &str, bytes: &[u8]) -> RecoveredProgress {
     let text = String::from_utf8_lossy(bytes);
-    if LaterVersion::of_text(&text, VERSION).is_some() {
+    if NewerFormatVersion::from_text(&text, VERSION).is_some() {
         return RecoveredProgress::default();
     }
     let parsed = parse(name, &text).value;

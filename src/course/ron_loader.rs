@@ -5,9 +5,9 @@ use serde::de::DeserializeOwned;
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::ron;
-use crate::scenario::source::{FileId, Files, ReadError, Sources};
-use crate::scenario::syntax_tree::Node;
-use crate::scenario::syntax_tree::deserializer::{self, Cx};
+use crate::scenario::source::{FileId, ReadError, SourceFiles, Sources};
+use crate::scenario::syntax_tree::SyntaxNode;
+use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::texts::Key as _;
 use crate::texts::diagnostics::unreadable_files as file_texts;
 
@@ -32,7 +32,7 @@ const STEP_EXAMPLES: [&str; 12] = [
 /// The files loaded so far and their diagnostics.
 #[derive(Default)]
 pub(super) struct RonLoader {
-    pub(super) files: Files,
+    pub(super) files: SourceFiles,
     pub(super) diagnostics: Diagnostics,
 }
 
@@ -46,7 +46,8 @@ impl RonLoader {
             Ok(text) => Some(self.files.add(name, text)),
             Err(error) => {
                 let file = self.files.add(name, "");
-                let location = crate::scenario::source::Place { file, ..Default::default() };
+                let location =
+                    crate::scenario::source::SourceLocation { file, ..Default::default() };
                 let diagnostic = match error {
                     ReadError::NotFound => Diagnostic::error(&file_texts::FILE_NOT_FOUND, location),
                     ReadError::NotUtf8 => Diagnostic::error(&file_texts::FILE_NOT_UTF8, location),
@@ -61,7 +62,7 @@ impl RonLoader {
         }
     }
 
-    pub(super) fn parse_tree(&mut self, id: FileId) -> Option<Node> {
+    pub(super) fn parse_tree(&mut self, id: FileId) -> Option<SyntaxNode> {
         let file = self.files.get(id)?.clone();
         ron::read(&file, id, &mut self.diagnostics)
     }
@@ -69,7 +70,7 @@ impl RonLoader {
     pub(super) fn deserialize<T: DeserializeOwned>(&mut self, id: FileId, root: &str) -> Option<T> {
         let tree = self.parse_tree(id)?;
         let file = self.files.get(id)?.clone();
-        let mut cx = Cx::new(&file, id);
+        let mut cx = DeserializeContext::new(&file, id);
         let value = deserializer::read(&tree, root, &mut cx);
         self.diagnostics.extend(std::mem::take(&mut cx.found));
         value

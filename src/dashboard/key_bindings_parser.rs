@@ -11,11 +11,11 @@ use crate::kernel::OrderedMap;
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::did_you_mean::nearest;
-use crate::scenario::format_version::LaterVersion;
+use crate::scenario::format_version::NewerFormatVersion;
 use crate::scenario::ron;
-use crate::scenario::source::{FileId, Files, Place, Span};
-use crate::scenario::syntax_tree::Node;
-use crate::scenario::syntax_tree::deserializer::{self, Cx};
+use crate::scenario::source::{FileId, SourceFiles, SourceLocation, Span};
+use crate::scenario::syntax_tree::SyntaxNode;
+use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::{SecondaryLabel, key_bindings as codes, ron_syntax as ron_codes};
 use crate::texts::{LocalizedText, fold};
@@ -58,13 +58,13 @@ fn first_version() -> Spanned<u32> {
 /// Parses a key bindings file.
 #[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Keymap> {
-    let mut files = Files::new();
+    let mut files = SourceFiles::new();
     let id = files.add(name, text);
     let mut parser = BindingsParser { id, diagnostics: Diagnostics::new(), rows: Vec::new() };
     if let Some(file) = files.get(id)
         && let Some(tree) = ron::read(file, id, &mut parser.diagnostics)
     {
-        let mut cx = Cx::new(file, id);
+        let mut cx = DeserializeContext::new(file, id);
         let parsed: Option<File> = deserializer::read(&tree, "keys", &mut cx);
         parser.check_file(&tree, parsed, std::mem::take(&mut cx.found));
     }
@@ -95,12 +95,12 @@ impl BindingsParser {
         self.diagnostics.push(diagnostic);
     }
 
-    fn location(&self, span: Span) -> Place {
-        Place { file: self.id, span }
+    fn location(&self, span: Span) -> SourceLocation {
+        SourceLocation { file: self.id, span }
     }
 
-    fn check_file(&mut self, tree: &Node, parsed: Option<File>, shape: Diagnostics) {
-        if let Some(later) = LaterVersion::of_tree(tree, VERSION) {
+    fn check_file(&mut self, tree: &SyntaxNode, parsed: Option<File>, shape: Diagnostics) {
+        if let Some(later) = NewerFormatVersion::from_tree(tree, VERSION) {
             return self.report(later.error(&codes::KEYS_VERSION, self.id));
         }
         let version = parsed.as_ref().map_or_else(first_version, |parsed| parsed.version.clone());
@@ -114,7 +114,7 @@ impl BindingsParser {
         }
         self.diagnostics.extend(shape);
         let Some(parsed) = parsed else { return };
-        for entry in tree.get("keys").map_or(&[][..], Node::entries) {
+        for entry in tree.get("keys").map_or(&[][..], SyntaxNode::entries) {
             if let Some(keys) = parsed.keys.get(&entry.key) {
                 self.parse_binding(&entry.key, (entry.key_span, entry.value.span), keys);
             }

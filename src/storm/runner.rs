@@ -8,7 +8,7 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{ExpectationOutcome, Run, RunOptions};
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::render_diagnostics::in_one_line;
-use crate::scenario::source::Texts;
+use crate::scenario::source::InMemorySources;
 use crate::scenario::{self, Overrides};
 use crate::texts::Lang;
 
@@ -71,7 +71,8 @@ pub(super) fn load(plan: &StormPlan) -> Result<scenario::Plan, String> {
         plan,
         &ScenarioAnnotations { title: NAME.into(), ..ScenarioAnnotations::default() },
     );
-    let loaded = scenario::load(&[NAME], &Overrides::default(), &Texts::new().with(NAME, &text));
+    let loaded =
+        scenario::load(&[NAME], &Overrides::default(), &InMemorySources::new().with(NAME, &text));
     loaded.value.ok_or_else(|| {
         let error =
             loaded.diagnostics.iter().find(|diagnostic| diagnostic.severity == Severity::Error);

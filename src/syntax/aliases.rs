@@ -5,4 +5,25 @@
 pub(crate) mod scenario_syntax_tree {
     pub use crate::syntax_tree::deserializer as de;
     pub use crate::syntax_tree::value_path as path;
+    pub use crate::syntax_tree::{Identifier as Name, MapEntry as Entry, SyntaxNode as Node};
+}
+
+pub(crate) mod source {
+    pub use crate::source::{
+        InMemorySources as Texts, SourceFiles as Files, SourceLocation as Place,
+    };
+}
+
+pub(crate) mod syntax_tree_deserializer {
+    pub use crate::syntax_tree::deserializer::{
+        DeserializeContext as Cx, StructValidator as Rules,
+    };
+}
+
+pub(crate) mod syntax_tree_value_path {
+    pub use crate::syntax_tree::value_path::ValuePath as Path;
+}
+
+pub(crate) mod yaml {
+    pub use crate::yaml::YamlDocument as Document;
 }

@@ -1,78 +1,78 @@
 //! Diagnostics: an error or warning, its source location, and help.
 //!
-//! A diagnostic is data: a code from the table of texts, a place and the words that fill the holes.
-//! Which language and which form (lines for people, JSON for editors) is chosen when it is shown.
+//! A diagnostic consists of a code, a source location and placeholder values. The language and the format
+//! (text or JSON) are chosen when it is rendered.
 
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::limits;
-use crate::source::Place;
+use crate::source::SourceLocation;
 use crate::texts::Lang;
 use crate::texts::diagnostics::{CodeText, SecondaryLabel};
 
-/// How much a diagnostic matters.
+/// The severity of a diagnostic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
-    /// The text cannot be used as it stands.
+    /// The input cannot be used.
     Error,
-    /// The text can be used, but probably does not mean what its writer thinks.
+    /// The input is usable but probably not what the author intended.
     Warning,
-    /// Worth knowing; nothing to do.
+    /// Informational; no action is needed.
     Note,
 }
 
-/// A second place that explains the first ("first used here").
+/// A secondary location, such as "first used here".
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Related {
-    /// Where.
-    pub place: Place,
-    /// What is there: an entry of the table, filled with the diagnostic's own arguments.
+    /// The source location.
+    pub place: SourceLocation,
+    /// The label, formatted with the diagnostic's arguments.
     pub label: SecondaryLabel,
 }
 
 #[doc(inline)]
 pub use crate::texts::argument::Arg;
 
-/// One finding about a text.
+/// An error, warning or note about an input file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
-    /// Its entry in the table of texts: number, message, help and page.
+    /// The code, with its message, help text and documentation page.
     pub code: &'static CodeText,
-    /// How much it matters.
+    /// The severity level.
     pub severity: Severity,
-    /// The word that is wrong.
-    pub place: Place,
-    /// What fills the holes of the message and the help.
+    /// The location of the offending token.
+    pub place: SourceLocation,
+    /// The placeholder values for the message and the help text.
     pub args: Vec<(&'static str, Arg)>,
-    /// What the writer may have meant, best first.
+    /// Suggested corrections, best first.
     pub suggestions: Vec<String>,
-    /// Other places that matter.
+    /// Secondary locations.
     pub related: Vec<Related>,
 }
 
 impl Diagnostic {
-    /// An error of kind `code` at `place`.
-    pub fn error(code: &'static CodeText, place: Place) -> Diagnostic {
+    /// An error of kind `code` at `location`.
+    pub fn error(code: &'static CodeText, location: SourceLocation) -> Diagnostic {
         Diagnostic {
             code,
             severity: Severity::Error,
-            place,
+            place: location,
             args: Vec::new(),
             suggestions: Vec::new(),
             related: Vec::new(),
         }
     }
 
-    /// A warning of kind `code` at `place`.
-    pub fn warning(code: &'static CodeText, place: Place) -> Diagnostic {
-        Diagnostic { severity: Severity::Warning, ..Diagnostic::error(code, place) }
+    /// A warning of kind `code` at `location`.
+    pub fn warning(code: &'static CodeText, location: SourceLocation) -> Diagnostic {
+        Diagnostic { severity: Severity::Warning, ..Diagnostic::error(code, location) }
     }
 
-    /// A note of kind `code` at `place`.
-    pub fn note(code: &'static CodeText, place: Place) -> Diagnostic {
-        Diagnostic { severity: Severity::Note, ..Diagnostic::error(code, place) }
+    /// A note of kind `code` at `location`.
+    pub fn note(code: &'static CodeText, location: SourceLocation) -> Diagnostic {
+        Diagnostic { severity: Severity::Note, ..Diagnostic::error(code, location) }
     }
 
-    /// Fills the hole `name`.
+    /// Sets the value of the placeholder `name`.
     #[must_use]
     pub fn arg(mut self, name: &'static str, value: impl Into<Arg>) -> Diagnostic {
         self.args.push((name, value.into()));
@@ -82,7 +82,7 @@ impl Diagnostic {
     /// The arguments in one language, ready for a template.
     pub fn words(&self, lang: Lang) -> Vec<(&'static str, String)> {
         let word = |arg: &Arg| match arg {
-            Arg::Text(text) => shortened(text),
+            Arg::Text(text) => truncate_middle(text),
             Arg::Words(pair) => pair.template(lang).to_owned(),
         };
         self.args.iter().map(|(name, arg)| (*name, word(arg))).collect()
@@ -93,29 +93,29 @@ impl Diagnostic {
         self.code.message.fill(lang, &self.words(lang))
     }
 
-    /// Adds what the writer may have meant.
+    /// Adds suggested corrections.
     #[must_use]
     pub fn suggest(mut self, suggestions: impl IntoIterator<Item = String>) -> Diagnostic {
         self.suggestions.extend(suggestions);
         self
     }
 
-    /// Adds a second place.
+    /// Adds a secondary location.
     #[must_use]
-    pub fn also(mut self, place: Place, label: SecondaryLabel) -> Diagnostic {
-        self.related.push(Related { place, label });
+    pub fn also(mut self, location: SourceLocation, label: SecondaryLabel) -> Diagnostic {
+        self.related.push(Related { place: location, label });
         self
     }
 
-    /// Adds a second place, unless it is empty (a default has no place in the text).
+    /// Adds a secondary location unless its span is empty, as for default values.
     #[must_use]
-    pub fn also_if(self, place: Place, label: SecondaryLabel) -> Diagnostic {
-        if place.span.start == place.span.end { self } else { self.also(place, label) }
+    pub fn also_if(self, location: SourceLocation, label: SecondaryLabel) -> Diagnostic {
+        if location.span.start == location.span.end { self } else { self.also(location, label) }
     }
 }
 
-/// A long value keeps its beginning and its end, where Kubernetes' messages have their reason.
-fn shortened(text: &str) -> String {
+/// Keeps the end too, because Kubernetes messages give their reason last.
+fn truncate_middle(text: &str) -> String {
     let half = limits::QUOTED_CHARACTERS / 2;
     let head = text.char_indices().nth(half).map(|(at, _)| at);
     let tail = text.char_indices().nth_back(half - 1).map(|(at, _)| at);
@@ -125,63 +125,63 @@ fn shortened(text: &str) -> String {
     }
 }
 
-/// The findings of one load, collected rather than thrown.
+/// The diagnostics collected during one load.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Diagnostics {
-    all: Vec<Diagnostic>,
-    known: OrderedSet<(Place, &'static str, String)>,
+    entries: Vec<Diagnostic>,
+    keys: OrderedSet<(SourceLocation, &'static str, String)>,
     counts: OrderedMap<(&'static str, Severity), usize>,
 }
 
 impl Diagnostics {
-    /// Nothing found yet.
+    /// Creates an empty collection.
     pub fn new() -> Diagnostics {
         Diagnostics::default()
     }
 
-    /// Keeps a finding; the same code at the same place is kept once, and a thousand of one code
-    /// are enough.
-    pub fn push(&mut self, found: Diagnostic) {
-        let count = self.counts.entry((found.code.code, found.severity)).or_default();
+    /// Adds a diagnostic, ignoring duplicates and keeping at most a thousand per code.
+    pub fn push(&mut self, diagnostic: Diagnostic) {
+        let count = self.counts.entry((diagnostic.code.code, diagnostic.severity)).or_default();
         if *count == limits::FINDINGS_PER_CODE {
             return;
         }
-        let key = (found.place, found.code.code, format!("{:?}", found.args));
-        if self.known.insert(key) {
+        let key = (diagnostic.place, diagnostic.code.code, format!("{:?}", diagnostic.args));
+        if self.keys.insert(key) {
             *count += 1;
-            self.all.push(found);
+            self.entries.push(diagnostic);
         }
     }
 
-    /// Keeps all findings of `others`.
+    /// Adds all diagnostics in `others`.
     pub fn extend(&mut self, others: impl IntoIterator<Item = Diagnostic>) {
-        for found in others {
-            self.push(found);
+        for diagnostic in others {
+            self.push(diagnostic);
         }
     }
 
-    /// Is there an error among them?
+    /// Whether any diagnostic is an error.
     pub fn has_errors(&self) -> bool {
-        self.all.iter().any(|found| found.severity == Severity::Error)
+        self.entries.iter().any(|diagnostic| diagnostic.severity == Severity::Error)
     }
 
-    /// How many of `severity` there are.
+    /// The number of diagnostics with this severity.
     pub fn count(&self, severity: Severity) -> usize {
-        self.all.iter().filter(|found| found.severity == severity).count()
+        self.entries.iter().filter(|diagnostic| diagnostic.severity == severity).count()
     }
 
-    /// The findings as they were pushed.
+    /// Iterates in insertion order.
     pub fn iter(&self) -> impl Iterator<Item = &Diagnostic> {
-        self.all.iter()
+        self.entries.iter()
     }
 
-    /// The findings in the order of the text: by file, then by place, errors first at one place.
+    /// Returns the diagnostics sorted by file, position and severity.
     pub fn into_sorted(mut self) -> Vec<Diagnostic> {
-        self.all.sort_by(|a, b| {
-            let key = |found: &Diagnostic| (found.place.file, found.place.span.start);
+        self.entries.sort_by(|a, b| {
+            let key =
+                |diagnostic: &Diagnostic| (diagnostic.place.file, diagnostic.place.span.start);
             key(a).cmp(&key(b)).then(a.severity.cmp(&b.severity)).then(a.code.code.cmp(b.code.code))
         });
-        self.all
+        self.entries
     }
 }
 
@@ -190,6 +190,6 @@ impl IntoIterator for Diagnostics {
     type IntoIter = std::vec::IntoIter<Diagnostic>;
 
     fn into_iter(self) -> Self::IntoIter {
-        self.all.into_iter()
+        self.entries.into_iter()
     }
 }

@@ -1,4 +1,4 @@
-//! Recognizes a RON file of a later format version: a scenario, a session, a progress, a file of keys.
+//! Detects RON files (scenarios, sessions, progress, keys) with a newer format version.
 //!
 //! The version is read before anything else, since the rest of such a file may have any shape.
 
@@ -6,42 +6,40 @@ use crate::texts::diagnostics::CodeText;
 
 use super::diagnostic::{Diagnostic, Diagnostics};
 use super::ron;
-use super::source::{FileId, Files, Place, Span};
-use super::syntax_tree::Node;
+use super::source::{FileId, SourceFiles, SourceLocation, Span};
+use super::syntax_tree::SyntaxNode;
 
 /// A format version above the one that this program reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct LaterVersion {
-    /// The version that the file declares.
-    pub found: i128,
-    /// The version that this program reads.
-    pub known: i128,
+pub struct NewerFormatVersion {
+    pub declared: i128,
+    pub supported: i128,
     span: Span,
 }
 
-impl LaterVersion {
-    /// The `version` field of a file's tree, if it is above `known`.
+impl NewerFormatVersion {
+    /// The `version` field of a file's tree, if it is above `supported`.
     #[must_use]
-    pub fn of_tree(root: &Node, known: impl Into<i128>) -> Option<LaterVersion> {
-        let (version, known) = (root.get("version")?, known.into());
-        let found = version.int().filter(|found| *found > known)?;
-        Some(LaterVersion { found, known, span: version.span })
+    pub fn from_tree(root: &SyntaxNode, supported: impl Into<i128>) -> Option<NewerFormatVersion> {
+        let (version, supported) = (root.get("version")?, supported.into());
+        let declared = version.int().filter(|declared| *declared > supported)?;
+        Some(NewerFormatVersion { declared, supported, span: version.span })
     }
 
-    /// The same for a file's text, whatever syntax errors this program finds in it.
+    /// Like `from_tree`, for source text. Syntax errors are ignored.
     #[must_use]
-    pub fn of_text(text: &str, known: impl Into<i128>) -> Option<LaterVersion> {
-        let mut files = Files::new();
+    pub fn from_text(text: &str, supported: impl Into<i128>) -> Option<NewerFormatVersion> {
+        let mut files = SourceFiles::new();
         let id = files.add("", text);
         let root = ron::read(files.get(id)?, id, &mut Diagnostics::new())?;
-        LaterVersion::of_tree(&root, known)
+        NewerFormatVersion::from_tree(&root, supported)
     }
 
-    /// The error at the version; the text of `code` has the holes `found` and `known`.
+    /// The message of `code` must have the placeholders `{found}` and `{known}`.
     #[must_use]
     pub fn error(self, code: &'static CodeText, file: FileId) -> Diagnostic {
-        let error = Diagnostic::error(code, Place { file, span: self.span });
-        error.arg("found", self.found.to_string()).arg("known", self.known.to_string())
+        let error = Diagnostic::error(code, SourceLocation { file, span: self.span });
+        error.arg("found", self.declared.to_string()).arg("known", self.supported.to_string())
     }
 }

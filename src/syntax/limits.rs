@@ -1,8 +1,8 @@
-//! The limits of size, nesting, count, rate and duration on what users give to Prova.
+//! Limits on the size, nesting, count, rate and duration of user input.
 //!
-//! Each lies above what real clusters and scenarios need, and keeps a typing error or a wrong file
-//! from filling the memory. `book/manual/limits.md` lists them; a test compares it with [`ALL`].
-//! Limits that Kubernetes itself sets stand with its validation rules.
+//! Each limit exceeds what real clusters and scenarios need, and keeps a typo or a wrong file from exhausting
+//! the memory. `book/manual/limits.md` lists them; a test compares it with [`ALL`]. Kubernetes' own limits
+//! are defined with its validation rules.
 
 /// Declares the limits and [`ALL`], the list of them.
 macro_rules! limits {
@@ -30,9 +30,9 @@ limits! {
     ALIAS_BYTES: usize = 256 * MIB;
     /// Levels of nesting in YAML, JSON and RON.
     DEPTH: usize = 100;
-    /// Words, values and punctuation marks of one RON file.
+    /// Tokens in one RON file.
     RON_TOKENS: usize = 2_000_000;
-    /// Levels of nesting in a container's shell script; what lies deeper is not interpreted.
+    /// Nesting levels in a container's shell script. Deeper code is not interpreted.
     SHELL_DEPTH: u32 = crate::programs::shell::NESTING_MAX;
     /// Copies that one `many` makes.
     COPIES: u64 = 100_000;
@@ -62,17 +62,17 @@ limits! {
     FRAME_COLUMNS: u16 = 400;
     /// Rows of a frame.
     FRAME_ROWS: u16 = 200;
-    /// Errors that are looked for in one document.
+    /// Errors reported for one document.
     DOCUMENT_ERRORS: usize = 100;
-    /// Findings of one code and severity that are kept.
+    /// Diagnostics kept per code and severity.
     FINDINGS_PER_CODE: usize = 1_000;
-    /// Findings that are shown as text; `--json` has all that are kept.
+    /// Diagnostics printed as text; `--json` includes all that are kept.
     FINDINGS_SHOWN: usize = 50;
     /// Characters of one value that a message quotes.
     QUOTED_CHARACTERS: usize = 1_000;
 }
 
-/// A limit of bytes as messages write it: `16 MiB`.
+/// Formats a byte count as `16 MiB`.
 #[must_use]
 pub fn mebibytes(bytes: usize) -> String {
     format!("{} MiB", bytes / MIB)

@@ -1,21 +1,19 @@
-//! File names of Windows in a scenario's terms, where `/` is the only separator.
+//! Normalizes Windows paths to use `/` as the separator.
 
-/// The name with `/` between its folders. Windows reads both separators; elsewhere a backslash is
-/// part of a name.
+/// Converts backslashes on Windows only; elsewhere they are ordinary file name characters.
 #[must_use]
-pub fn portable(name: &str) -> String {
+pub fn normalize_path(name: &str) -> String {
     if cfg!(windows) { with_slashes(name) } else { name.to_owned() }
 }
 
-/// A name of Windows with `/` between its folders. The verbatim prefix goes, because no `/` may
-/// follow it.
+/// Also removes the verbatim prefix, which does not allow `/`.
 #[must_use]
 pub fn with_slashes(name: &str) -> String {
     let name = name.replace('\\', "/");
     match name.strip_prefix("//?/") {
         Some(rest) if has_drive(rest) => rest.to_owned(),
         Some(rest) => {
-            rest.strip_prefix("UNC/").map_or_else(|| name.clone(), |it| format!("//{it}"))
+            rest.strip_prefix("UNC/").map_or_else(|| name.clone(), |share| format!("//{share}"))
         }
         None => name,
     }
@@ -27,7 +25,7 @@ pub fn is_absolute(name: &str) -> bool {
 }
 
 fn has_drive(name: &str) -> bool {
-    matches!(name.as_bytes(), [letter, b':', b'/', ..] if letter.is_ascii_alphabetic())
+    matches!(name.as_bytes(), [ch, b':', b'/', ..] if ch.is_ascii_alphabetic())
 }
 
 #[cfg(test)]
@@ -36,8 +34,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn manifests_are_found_beside_a_scenario_with_a_name_of_windows() {
-        for (scenario, mentioned, found) in [
+    fn manifests_resolve_relative_to_windows_paths() {
+        for (scenario, relative, expected) in [
             (r"dersler\shop.ron", "web.yaml", "dersler/web.yaml"),
             (r"dersler\1\shop.ron", r"..\m\web.yaml", "dersler/m/web.yaml"),
             (r".\shop.ron", "../web.yaml", "./../web.yaml"),
@@ -48,12 +46,12 @@ mod tests {
             (r"\\?\C:\ders\shop.ron", "web.yaml", "C:/ders/web.yaml"),
             (r"\\?\UNC\okul\ders\shop.ron", "web.yaml", "//okul/ders/web.yaml"),
         ] {
-            assert_eq!(join(&with_slashes(scenario), &with_slashes(mentioned)), found);
+            assert_eq!(join(&with_slashes(scenario), &with_slashes(relative)), expected);
         }
     }
 
     #[test]
     fn a_backslash_separates_on_windows_only() {
-        assert_eq!(portable(r"a\b.ron"), if cfg!(windows) { "a/b.ron" } else { r"a\b.ron" });
+        assert_eq!(normalize_path(r"a\b.ron"), if cfg!(windows) { "a/b.ron" } else { r"a\b.ron" });
     }
 }

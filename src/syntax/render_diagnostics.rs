@@ -1,7 +1,7 @@
 //! Renders diagnostics as text for users and as JSON for editors and scripts.
 //!
-//! The lines are plain text without colour or box drawing, so that a screen reader, a log and a
-//! golden file see the same thing; a face may paint them.
+//! The output is plain text without colour or box drawing, so it suits screen readers, logs and golden files.
+//! A front end may add colour.
 
 use std::fmt::Write as _;
 
@@ -10,19 +10,16 @@ use unicode_width::UnicodeWidthChar as _;
 
 use crate::diagnostic::{Diagnostic, Severity};
 use crate::limits;
-use crate::source::{Files, Place, Position, SourceFile, Span};
+use crate::source::{Position, SourceFile, SourceFiles, SourceLocation, Span};
 use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::diagnostics::input::InputLimitMessage;
 use crate::texts::{Key as _, Lang};
 
-/// A tab in an excerpt reaches to the next multiple of this many columns.
-const TAB: usize = 4;
-/// An excerpt shows at most this many columns of a line.
-const EXCERPT: usize = 120;
-/// When a line is cut, this many columns before the caret stay.
-const BEFORE_CARET: usize = 60;
+const TAB_WIDTH: usize = 4;
+const MAX_EXCERPT_COLUMNS: usize = 120;
+const COLUMNS_BEFORE_CARET: usize = 60;
 /// More bytes than an excerpt can show on either side of the caret.
-const NEAR_CARET: usize = 2048;
+const CONTEXT_BYTES: usize = 2048;
 
 /// The diagnostic as a block of lines, ending with a line break.
 ///
@@ -34,72 +31,74 @@ const NEAR_CARET: usize = 2048;
 ///    |   ^^^^^^^
 ///    = öneri: `replicas`
 /// ```
-pub fn to_text(found: &Diagnostic, files: &Files, lang: Lang) -> String {
+pub fn to_text(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> String {
     let mut out = String::new();
-    let severity = severity_word(found.severity, lang);
-    let message = one_line(&found.message(lang));
-    let words = found.words(lang);
+    let severity = severity_word(diagnostic.severity, lang);
+    let message = one_line(&diagnostic.message(lang));
+    let args = diagnostic.words(lang);
     // Writing to a String cannot fail; the results are dropped on purpose in this file.
-    let _ = writeln!(out, "{severity}[{}]: {message}", found.code.code);
-    let margin = margin(found, files);
-    excerpt(&mut out, files, found.place, ("-->", '^', None), margin);
-    for related in &found.related {
-        let label = related.label.fill(lang, &words);
-        excerpt(&mut out, files, related.place, (":::", '-', Some(&label)), margin);
+    let _ = writeln!(out, "{severity}[{}]: {message}", diagnostic.code.code);
+    let margin = gutter_width(diagnostic, files);
+    write_excerpt(&mut out, files, diagnostic.place, ("-->", '^', None), margin);
+    for related in &diagnostic.related {
+        let label = related.label.fill(lang, &args);
+        write_excerpt(&mut out, files, related.place, (":::", '-', Some(&label)), margin);
     }
-    if !found.suggestions.is_empty() {
-        let suggestions = found.suggestions.iter().map(|word| one_line(word));
+    if !diagnostic.suggestions.is_empty() {
+        let suggestions = diagnostic.suggestions.iter().map(|word| one_line(word));
         let words: Vec<String> = suggestions.map(|word| format!("`{word}`")).collect();
         let word = DiagnosticHeading::Suggestion.text(lang);
         let _ = writeln!(out, "{:margin$} = {word}: {}", "", words.join(", "));
     }
-    if let Some(help) = found.code.help {
-        let text = one_line(&help.fill(lang, &words));
+    if let Some(help) = diagnostic.code.help {
+        let text = one_line(&help.fill(lang, &args));
         let _ = writeln!(out, "{:margin$} = {}: {text}", "", DiagnosticHeading::Help.text(lang));
     }
     out
 }
 
-/// Place and message on one line, for where there is room for no more: `1:7: …`.
-pub fn in_one_line(found: &Diagnostic, files: &Files, lang: Lang) -> String {
-    let message = one_line(&found.message(lang));
-    let place = files.get(found.place.file).map(|file| file.position(found.place.span.start));
-    let place = place.map_or_else(String::new, |at| format!("{}:{}: ", at.line, at.column));
-    format!("{place}{message} ({})", found.code.code)
+/// Formats the location and message on one line: `1:7: …`.
+pub fn in_one_line(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> String {
+    let message = one_line(&diagnostic.message(lang));
+    let location =
+        files.get(diagnostic.place.file).map(|file| file.position(diagnostic.place.span.start));
+    let location = location.map_or_else(String::new, |at| format!("{}:{}: ", at.line, at.column));
+    format!("{location}{message} ({})", diagnostic.code.code)
 }
 
 /// All diagnostics as text, a blank line between them, and a last line that counts them.
-pub fn all_to_text(found: &[Diagnostic], files: &Files, lang: Lang) -> String {
-    // Where not all are shown, warnings give way to errors.
-    let errors = found.iter().filter(|one| one.severity == Severity::Error).count();
+pub fn all_to_text(diagnostics: &[Diagnostic], files: &SourceFiles, lang: Lang) -> String {
+    // If the output is truncated, errors take priority over warnings.
+    let errors = diagnostics.iter().filter(|entry| entry.severity == Severity::Error).count();
     let mut others = 0..limits::FINDINGS_SHOWN.saturating_sub(errors);
-    let shown =
-        found.iter().filter(|one| one.severity == Severity::Error || others.next().is_some());
-    let shown = shown.take(limits::FINDINGS_SHOWN);
-    let mut blocks: Vec<String> = shown.map(|one| to_text(one, files, lang)).collect();
-    if found.len() > blocks.len() {
-        let count = (found.len() - blocks.len()).to_string();
+    let visible = diagnostics
+        .iter()
+        .filter(|entry| entry.severity == Severity::Error || others.next().is_some());
+    let visible = visible.take(limits::FINDINGS_SHOWN);
+    let mut blocks: Vec<String> = visible.map(|entry| to_text(entry, files, lang)).collect();
+    if diagnostics.len() > blocks.len() {
+        let count = (diagnostics.len() - blocks.len()).to_string();
         blocks.push(format!("{}\n", InputLimitMessage::NotShown.fill(lang, &[("count", count)])));
     }
-    if !found.is_empty() {
-        blocks.push(format!("{}\n", summary(found, lang)));
+    if !diagnostics.is_empty() {
+        blocks.push(format!("{}\n", summary(diagnostics, lang)));
     }
     blocks.join("\n")
 }
 
-/// "2 hata, 1 uyarı": how many of each severity there are; empty when there is nothing.
-pub fn summary(found: &[Diagnostic], lang: Lang) -> String {
+/// The counts by severity, such as "2 errors, 1 warning". Empty if there are none.
+pub fn summary(diagnostics: &[Diagnostic], lang: Lang) -> String {
     let words = [
         (Severity::Error, DiagnosticHeading::OneError, DiagnosticHeading::Errors),
         (Severity::Warning, DiagnosticHeading::OneWarning, DiagnosticHeading::Warnings),
         (Severity::Note, DiagnosticHeading::OneNote, DiagnosticHeading::Notes),
     ];
     let mut parts = Vec::new();
-    for (severity, one, many) in words {
-        match found.iter().filter(|one| one.severity == severity).count() {
+    for (severity, singular, plural) in words {
+        match diagnostics.iter().filter(|entry| entry.severity == severity).count() {
             0 => {}
-            1 => parts.push(one.text(lang).to_owned()),
-            count => parts.push(many.fill(lang, &[("count", count.to_string())])),
+            1 => parts.push(singular.text(lang).to_owned()),
+            count => parts.push(plural.fill(lang, &[("count", count.to_string())])),
         }
     }
     parts.join(", ")
@@ -109,37 +108,37 @@ pub fn summary(found: &[Diagnostic], lang: Lang) -> String {
 ///
 /// `line`, `column`, `end_line`, `end_column` count from 1, columns in characters; `start` and
 /// `end` are bytes.
-pub fn to_json(found: &Diagnostic, files: &Files, lang: Lang) -> Value {
-    let words = found.words(lang);
-    let related: Vec<Value> = found
+pub fn to_json(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> Value {
+    let args = diagnostic.words(lang);
+    let related: Vec<Value> = diagnostic
         .related
         .iter()
         .map(|related| {
-            let mut value = place_json(files, related.place);
-            value["message"] = json!(related.label.fill(lang, &words));
+            let mut value = location_json(files, related.place);
+            value["message"] = json!(related.label.fill(lang, &args));
             value
         })
         .collect();
-    let mut value = place_json(files, found.place);
+    let mut value = location_json(files, diagnostic.place);
     value["schema"] = json!("prova.diagnostic/1");
-    value["code"] = json!(found.code.code);
-    value["severity"] = json!(severity_key(found.severity));
-    value["message"] = json!(found.message(lang));
-    value["help"] = json!(found.code.help.map(|help| help.fill(lang, &words)));
-    value["suggestions"] = json!(found.suggestions);
+    value["code"] = json!(diagnostic.code.code);
+    value["severity"] = json!(severity_key(diagnostic.severity));
+    value["message"] = json!(diagnostic.message(lang));
+    value["help"] = json!(diagnostic.code.help.map(|help| help.fill(lang, &args)));
+    value["suggestions"] = json!(diagnostic.suggestions);
     value["related"] = Value::Array(related);
     value
 }
 
-fn place_json(files: &Files, place: Place) -> Value {
-    let Some(file) = files.get(place.file) else { return json!({}) };
-    let start = file.position(place.span.start);
-    let end = file.position(place.span.end);
+fn location_json(files: &SourceFiles, location: SourceLocation) -> Value {
+    let Some(file) = files.get(location.file) else { return json!({}) };
+    let start = file.position(location.span.start);
+    let end = file.position(location.span.end);
     json!({
         "file": file.name,
         "line": start.line, "column": start.column,
         "end_line": end.line, "end_column": end.column,
-        "start": place.span.start, "end": place.span.end,
+        "start": location.span.start, "end": location.span.end,
     })
 }
 
@@ -160,97 +159,108 @@ fn severity_key(severity: Severity) -> &'static str {
     }
 }
 
-/// Room for the largest line number that the block shows.
-fn margin(found: &Diagnostic, files: &Files) -> usize {
-    let places = std::iter::once(found.place).chain(found.related.iter().map(|one| one.place));
-    let lines = places.filter_map(|place| Some(files.get(place.file)?.position(place.span.start)));
+/// The width of the largest line number shown.
+fn gutter_width(diagnostic: &Diagnostic, files: &SourceFiles) -> usize {
+    let locations =
+        std::iter::once(diagnostic.place).chain(diagnostic.related.iter().map(|entry| entry.place));
+    let lines = locations
+        .filter_map(|location| Some(files.get(location.file)?.position(location.span.start)));
     let longest = lines.map(|position| position.line.to_string().len()).max();
     longest.unwrap_or(1).max(2)
 }
 
-/// Arrow line, source line, caret line.
-fn excerpt(
+/// Writes the location line, the source line and the caret line.
+fn write_excerpt(
     out: &mut String,
-    files: &Files,
-    place: Place,
+    files: &SourceFiles,
+    location: SourceLocation,
     (arrow, mark, label): (&str, char, Option<&str>),
     margin: usize,
 ) {
-    let Some(file) = files.get(place.file) else { return };
-    let start = file.position(place.span.start);
+    let Some(file) = files.get(location.file) else { return };
+    let start = file.position(location.span.start);
     let name = one_line(&file.name);
     let _ = writeln!(out, "{:margin$}{arrow} {name}:{}:{}", "", start.line, start.column);
-    let (shown, indent, length) = window(file, place, start);
+    let (visible, indent, length) = visible_excerpt(file, location, start);
     let _ = writeln!(out, "{:margin$} |", "");
-    let _ = writeln!(out, "{:>margin$} | {shown}", start.line);
+    let _ = writeln!(out, "{:>margin$} | {visible}", start.line);
     let marks: String = std::iter::repeat_n(mark, length).collect();
     let label = label.map_or(String::new(), |label| format!(" {}", one_line(label)));
     let _ = writeln!(out, "{:margin$} | {:indent$}{marks}{label}", "", "");
 }
 
 /// The part of the line to show, the column of the caret in it and how many carets.
-fn window(file: &SourceFile, place: Place, start: Position) -> (String, usize, usize) {
+fn visible_excerpt(
+    file: &SourceFile,
+    location: SourceLocation,
+    start: Position,
+) -> (String, usize, usize) {
     // A line may be a whole file of JSON; only the part around the caret is laid out.
-    let whole = file.line_start(start.line);
-    let end = whole + file.line(start.line).len();
-    let near = place.span.start.saturating_sub(NEAR_CARET).clamp(whole, end);
+    let begin = file.line_start(start.line);
+    let end = begin + file.line(start.line).len();
+    let near = location.span.start.saturating_sub(CONTEXT_BYTES).clamp(begin, end);
     let line_start = file.slice(Span::new(0, near)).len();
-    let line = file.slice(Span::new(line_start, end.min(place.span.start + NEAR_CARET)));
-    let from = place.span.start.saturating_sub(line_start);
-    let to = place.span.end.saturating_sub(line_start).max(from);
+    let line = file.slice(Span::new(line_start, end.min(location.span.start + CONTEXT_BYTES)));
+    let from = location.span.start.saturating_sub(line_start);
+    let to = location.span.end.saturating_sub(line_start).max(from);
     let mut cells: Vec<(String, usize)> = Vec::new();
     let (mut column, mut indent, mut end) = (0, None, None);
-    for (at, letter) in line.char_indices() {
+    for (at, ch) in line.char_indices() {
         if at >= from {
             indent.get_or_insert(column);
         }
         if at >= to {
             end.get_or_insert(column);
         }
-        let (cell, width) = show(letter, column);
+        let (cell, width) = render_char(ch, column);
         column += width;
         cells.push((cell, width));
     }
     let indent = indent.unwrap_or(column);
     let length = end.unwrap_or(column).saturating_sub(indent).max(1);
-    let cut = if column > EXCERPT { indent.saturating_sub(BEFORE_CARET) } else { 0 };
-    let (mut shown, mut at, mut skipped) = (String::new(), 0, 0);
+    let cut =
+        if column > MAX_EXCERPT_COLUMNS { indent.saturating_sub(COLUMNS_BEFORE_CARET) } else { 0 };
+    let (mut visible, mut at, mut skipped) = (String::new(), 0, 0);
     for (cell, width) in cells {
         if at < cut {
             skipped = at + width;
-        } else if at + width <= cut + EXCERPT {
-            shown.push_str(&cell);
+        } else if at + width <= cut + MAX_EXCERPT_COLUMNS {
+            visible.push_str(&cell);
         }
         at += width;
     }
-    (shown.trim_end().to_owned(), indent - skipped.min(indent), length.min(EXCERPT - BEFORE_CARET))
+    (
+        visible.trim_end().to_owned(),
+        indent - skipped.min(indent),
+        length.min(MAX_EXCERPT_COLUMNS - COLUMNS_BEFORE_CARET),
+    )
 }
 
-/// How one letter is shown at `column`, and how many columns it takes.
-fn show(letter: char, column: usize) -> (String, usize) {
-    if letter == '\t' {
-        let width = TAB - column % TAB;
+/// A character's display text and width at `column`.
+fn render_char(ch: char, column: usize) -> (String, usize) {
+    if ch == '\t' {
+        let width = TAB_WIDTH - column % TAB_WIDTH;
         return (" ".repeat(width), width);
     }
-    match letter.width() {
-        Some(width) if !is_hidden(letter) => (letter.to_string(), width),
+    match ch.width() {
+        Some(width) if !is_hidden(ch) => (ch.to_string(), width),
         _ => ("\u{fffd}".to_owned(), 1),
     }
 }
 
-/// Letters that would change how the rest of the line looks (direction marks and the like).
-fn is_hidden(letter: char) -> bool {
-    matches!(letter, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}')
-        || letter == '\u{feff}'
+/// Invisible characters, such as direction marks, that could alter how the line is displayed.
+fn is_hidden(ch: char) -> bool {
+    matches!(ch, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}')
+        || ch == '\u{feff}'
 }
 
-/// A value may hold line breaks or control letters; a message is one line.
+/// Replaces line breaks and control characters with spaces.
 fn one_line(text: &str) -> String {
-    let bad = |letter: char| letter.is_control() || is_hidden(letter);
+    let bad = |ch: char| ch.is_control() || is_hidden(ch);
     if !text.contains(bad) {
         return text.to_owned();
     }
-    text.chars().map(|letter| if bad(letter) { ' ' } else { letter }).collect()
+    text.chars().map(|ch| if bad(ch) { ' ' } else { ch }).collect()
 }
 
 #[cfg(test)]
@@ -258,22 +268,22 @@ mod tests {
     use super::*;
     use crate::texts::diagnostics::{SecondaryLabel, schema_mismatch};
 
-    fn sample(text: &str, word: &str) -> (Diagnostic, Files) {
-        let mut files = Files::new();
+    fn sample(text: &str, word: &str) -> (Diagnostic, SourceFiles) {
+        let mut files = SourceFiles::new();
         let file = files.add("a.yaml", text);
         let start = text.find(word).unwrap_or(0);
-        let place = Place { file, span: Span::new(start, start + word.len()) };
-        let found = Diagnostic::error(&schema_mismatch::UNKNOWN_FIELD, place)
+        let location = SourceLocation { file, span: Span::new(start, start + word.len()) };
+        let diagnostic = Diagnostic::error(&schema_mismatch::UNKNOWN_FIELD, location)
             .arg("field", word)
             .arg("owner", "Pod.spec");
-        (found, files)
+        (diagnostic, files)
     }
 
     #[test]
-    fn the_caret_stands_under_the_word_even_after_tabs_and_turkish_letters() {
-        let (found, files) = sample("a: 1\n\tağaç: {şş: 1, kök: 2}\n", "kök");
-        let found = found.suggest(["tek".to_owned()]);
-        let text = to_text(&found, &files, Lang::Tr);
+    fn caret_aligns_after_tabs_and_non_ascii_characters() {
+        let (diagnostic, files) = sample("a: 1\n\tağaç: {şş: 1, kök: 2}\n", "kök");
+        let diagnostic = diagnostic.suggest(["tek".to_owned()]);
+        let text = to_text(&diagnostic, &files, Lang::Tr);
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines[1], "  --> a.yaml:2:16");
         assert_eq!(lines[3], " 2 |     ağaç: {şş: 1, kök: 2}");
@@ -284,8 +294,8 @@ mod tests {
     #[test]
     fn a_very_long_line_is_cut_around_the_caret() {
         let long = format!("{}kök{}", "x".repeat(400), "y".repeat(400));
-        let (found, files) = sample(&long, "kök");
-        let text = to_text(&found, &files, Lang::En);
+        let (diagnostic, files) = sample(&long, "kök");
+        let text = to_text(&diagnostic, &files, Lang::En);
         assert!(text.lines().all(|line| line.chars().count() < 140), "{text}");
         let line = text.lines().nth(3).unwrap_or_default().find("kök");
         let caret = text.lines().nth(4).unwrap_or_default().find('^');
@@ -293,17 +303,17 @@ mod tests {
     }
 
     #[test]
-    fn control_letters_never_reach_the_terminal() {
-        let (found, files) = sample("a: \u{1b}[31mkök\u{202e}", "kök");
-        let found = found.also(Place::default(), SecondaryLabel::FirstHere);
-        let text = to_text(&found, &files, Lang::Tr);
+    fn control_characters_are_replaced() {
+        let (diagnostic, files) = sample("a: \u{1b}[31mkök\u{202e}", "kök");
+        let diagnostic = diagnostic.also(SourceLocation::default(), SecondaryLabel::FirstHere);
+        let text = to_text(&diagnostic, &files, Lang::Tr);
         assert!(!text.contains('\u{1b}') && !text.contains('\u{202e}'));
     }
 
     #[test]
     fn json_has_stable_keys_and_counts_from_one() {
-        let (found, files) = sample("ğ: {kök: 2}\n", "kök");
-        let value = to_json(&found, &files, Lang::En);
+        let (diagnostic, files) = sample("ğ: {kök: 2}\n", "kök");
+        let value = to_json(&diagnostic, &files, Lang::En);
         assert_eq!(value["line"], 1);
         assert_eq!(value["column"], 5);
         assert_eq!(value["end_column"], 8);
@@ -313,9 +323,9 @@ mod tests {
 
     #[test]
     fn the_summary_counts_by_severity() {
-        let (found, _) = sample("kök", "kök");
-        let warning = Diagnostic { severity: Severity::Warning, ..found.clone() };
-        let all = [found.clone(), warning, found];
+        let (diagnostic, _) = sample("kök", "kök");
+        let warning = Diagnostic { severity: Severity::Warning, ..diagnostic.clone() };
+        let all = [diagnostic.clone(), warning, diagnostic];
         assert_eq!(summary(&all, Lang::Tr), "2 hata, 1 uyarı");
         assert_eq!(summary(&all, Lang::En), "2 errors, 1 warning");
     }

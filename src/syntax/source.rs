@@ -1,31 +1,33 @@
 //! Source files and locations: files by name, spans by byte, and positions by line and column.
 //!
-//! This room opens no file. The caller (the command line, a test, a web page) hands texts over
-//! through [`Sources`]; every later stage speaks of a place as a [`Place`]: which text, which bytes.
+//! This module does no file I/O. The caller (the CLI, a test, a web page) provides files through [`Sources`].
+//! Later stages refer to input by [`SourceLocation`]: a file and a byte range.
 
 use std::sync::Arc;
 
-use super::normalize_windows_paths::{is_absolute, portable};
+use super::normalize_windows_paths::{is_absolute, normalize_path};
 
-/// Where texts come from: a name goes in, its text comes out.
+#[doc(hidden)]
+pub use crate::aliases::source::*;
+
+/// Provides the contents of source files by name.
 ///
-/// The command line reads the disk, tests use a list, the web face asks the browser. Closures of
-/// the same shape are sources too.
+/// The CLI reads from disk, tests from memory, and the web front end from the browser. Closures with the
+/// signature of `read` also implement it.
 pub trait Sources {
-    /// The text called `name`.
+    /// Returns the contents of the file `name`.
     ///
-    /// `name` is resolved the way the caller likes; [`join`] has already made it relative to the
-    /// file that mentions it.
-    /// Errors: a [`ReadError`] that says why there is no text.
+    /// The implementation decides how to interpret `name`; [`join`] has already resolved relative paths.
+    /// Errors: a [`ReadError`].
     fn read(&self, name: &str) -> Result<String, ReadError>;
 
-    /// The names of texts that hold entries for the catalogue of programs, as `--catalog` finds them. They
-    /// count over the built-in entries and over those of the scenario.
+    /// The program catalogue files from `--catalog`. They override the built-in and scenario entries.
     fn catalog_files(&self) -> Vec<String> {
         Vec::new()
     }
 
-    /// Secrets were taken out of the text called `name`: whoever keeps texts keeps this one instead.
+    /// Called with the redacted contents of `name`. Implementations that store files must keep this version
+    /// instead.
     fn keep_instead(&self, _name: &str, _text: &str) {}
 
     /// The encoding in which the text called `name` was read, if it had to be guessed.
@@ -33,7 +35,7 @@ pub trait Sources {
         None
     }
 
-    /// Hears, while a cluster dump is loaded, that `done` of `total` parts of the work are done.
+    /// Reports progress while a cluster dump is loaded.
     #[doc(hidden)]
     fn progress(&self, _done: u64, _total: u64) {}
 }
@@ -44,57 +46,57 @@ impl<F: Fn(&str) -> Result<String, ReadError>> Sources for F {
     }
 }
 
-/// Why a text could not be had.
+/// An error from reading a source file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ReadError {
-    /// Nothing has that name.
+    /// The file does not exist.
     NotFound,
-    /// It exists, but its bytes are not UTF-8.
+    /// The file is not valid UTF-8.
     NotUtf8,
-    /// Anything else, in the words of whoever tried.
+    /// Any other error, with its message.
     Other(String),
 }
 
-/// Texts held in memory, by name; what tests and the built-in scenarios use.
+/// In-memory source files, for tests and built-in scenarios.
 #[derive(Clone, Debug, Default)]
-pub struct Texts(Vec<(String, String)>);
+pub struct InMemorySources(Vec<(String, String)>);
 
-impl Texts {
-    /// No texts yet.
-    pub fn new() -> Texts {
-        Texts::default()
+impl InMemorySources {
+    /// Creates an empty set of files.
+    pub fn new() -> InMemorySources {
+        InMemorySources::default()
     }
 
-    /// Adds one text; a later text of the same name wins.
+    /// Adds a file, overriding any earlier one with the same name.
     #[must_use]
-    pub fn with(mut self, name: impl Into<String>, text: impl Into<String>) -> Texts {
+    pub fn with(mut self, name: impl Into<String>, text: impl Into<String>) -> InMemorySources {
         self.0.push((name.into(), text.into()));
         self
     }
 }
 
-impl Sources for Texts {
+impl Sources for InMemorySources {
     fn read(&self, name: &str) -> Result<String, ReadError> {
-        let found = self.0.iter().rev().find(|(known, _)| known == name);
+        let found = self.0.iter().rev().find(|(key, _)| key == name);
         found.map(|(_, text)| text.clone()).ok_or(ReadError::NotFound)
     }
 }
 
-/// The name of `mentioned` as seen from the folder of the file `from`.
+/// Resolves `path` relative to the directory of the file `from`.
 ///
 /// `join("scenarios/a.ron", "manifests/shop.yaml")` is `scenarios/manifests/shop.yaml`;
 /// an absolute name stays as it is; `..` steps are resolved.
-pub fn join(from: &str, mentioned: &str) -> String {
-    let (from, mentioned) = (portable(from), portable(mentioned));
-    let absolute = is_absolute(&mentioned) || mentioned.contains("://");
+pub fn join(from: &str, path: &str) -> String {
+    let (from, path) = (normalize_path(from), normalize_path(path));
+    let absolute = is_absolute(&path) || path.contains("://");
     let folder = from.rsplit_once('/').map_or("", |(folder, _)| folder);
     if absolute || folder.is_empty() && !from.starts_with('/') {
-        return mentioned;
+        return path;
     }
     let is_folder_name =
         |part: &&str| !matches!(*part, "." | "..") && !is_absolute(&format!("{part}/"));
     let mut parts: Vec<&str> = folder.split('/').collect();
-    for part in mentioned.split('/') {
+    for part in path.split('/') {
         match part {
             "." | "" => {}
             ".." if parts.last().is_some_and(is_folder_name) => {
@@ -106,12 +108,12 @@ pub fn join(from: &str, mentioned: &str) -> String {
     parts.join("/")
 }
 
-/// A stretch of one text, in bytes; `start == end` is a place between two letters.
+/// A byte range in a source file. An empty range is a position between characters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Span {
-    /// First byte.
+    /// The start offset, inclusive.
     pub start: usize,
-    /// First byte after it.
+    /// The end offset, exclusive.
     pub end: usize,
 }
 
@@ -128,23 +130,23 @@ impl Span {
     }
 }
 
-/// Number of a text within its [`Files`].
+/// The index of a file in [`SourceFiles`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FileId(pub usize);
 
-/// A stretch of one of the texts.
+/// A byte range in a specific source file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Place {
-    /// Which text.
+pub struct SourceLocation {
+    /// The source file.
     pub file: FileId,
-    /// Which bytes of it.
+    /// The byte range.
     pub span: Span,
 }
 
-/// One text with its name and the starts of its lines.
+/// A source file with a line index.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SourceFile {
-    /// The name the user knows it by.
+    /// The name shown to the user.
     pub name: String,
     /// The whole text.
     pub text: String,
@@ -161,7 +163,7 @@ pub struct Position {
 }
 
 impl SourceFile {
-    /// Takes a text in; a byte order mark at its start is dropped.
+    /// Creates a source file, dropping a leading byte order mark.
     pub fn new(name: impl Into<String>, text: impl Into<String>) -> SourceFile {
         let mut text: String = text.into();
         if text.starts_with('\u{feff}') {
@@ -174,7 +176,7 @@ impl SourceFile {
 
     /// Line and column of a byte; a byte past the end counts as the end.
     pub fn position(&self, byte: usize) -> Position {
-        let byte = self.floor(byte);
+        let byte = self.floor_char_boundary(byte);
         let line = self.line_of(byte);
         let start = self.line_starts[line - 1];
         Position { line, column: self.text[start..byte].chars().count() + 1 }
@@ -201,18 +203,18 @@ impl SourceFile {
         start.copied().unwrap_or(self.text.len())
     }
 
-    /// All of it.
+    /// The span of the whole file.
     pub fn whole(&self) -> Span {
         Span::new(0, self.text.len())
     }
 
-    /// The text under `span`, cut to what exists.
+    /// The text in `span`, clamped to the file.
     pub fn slice(&self, span: Span) -> &str {
-        &self.text[self.floor(span.start)..self.floor(span.end)]
+        &self.text[self.floor_char_boundary(span.start)..self.floor_char_boundary(span.end)]
     }
 
     /// The nearest character boundary at or before `byte`.
-    fn floor(&self, byte: usize) -> usize {
+    fn floor_char_boundary(&self, byte: usize) -> usize {
         let mut byte = byte.min(self.text.len());
         while !self.text.is_char_boundary(byte) {
             byte -= 1;
@@ -221,37 +223,37 @@ impl SourceFile {
     }
 }
 
-/// The texts of one load, numbered in the order they were met.
+/// The source files of one load, in the order they were added.
 ///
 /// Cheap to clone: a diagnostic or a plan may keep them for rendering later.
 #[derive(Clone, Debug, Default)]
-pub struct Files(Vec<Arc<SourceFile>>);
+pub struct SourceFiles(Vec<Arc<SourceFile>>);
 
-impl Files {
-    /// No texts yet.
-    pub fn new() -> Files {
-        Files::default()
+impl SourceFiles {
+    /// Creates an empty set of files.
+    pub fn new() -> SourceFiles {
+        SourceFiles::default()
     }
 
-    /// Takes a text in and numbers it.
+    /// Adds a file and returns its ID.
     pub fn add(&mut self, name: impl Into<String>, text: impl Into<String>) -> FileId {
         self.0.push(Arc::new(SourceFile::new(name, text)));
         FileId(self.0.len() - 1)
     }
 
-    /// Puts another text in the place of one.
+    /// Replaces the contents of a file.
     pub fn replace(&mut self, id: FileId, text: impl Into<String>) {
         if let Some(file) = self.0.get_mut(id.0) {
             *file = Arc::new(SourceFile::new(file.name.clone(), text));
         }
     }
 
-    /// The text with this number; numbers come from [`Files::add`] only.
+    /// The file with this ID, as returned by [`SourceFiles::add`].
     pub fn get(&self, id: FileId) -> Option<&Arc<SourceFile>> {
         self.0.get(id.0)
     }
 
-    /// All texts in their order.
+    /// Iterates over the files in insertion order.
     pub fn iter(&self) -> impl Iterator<Item = &Arc<SourceFile>> {
         self.0.iter()
     }
@@ -274,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_seen_from_the_mentioning_file() {
+    fn paths_resolve_relative_to_the_referencing_file() {
         assert_eq!(join("scenarios/a.ron", "m/shop.yaml"), "scenarios/m/shop.yaml");
         assert_eq!(join("a.ron", "m/shop.yaml"), "m/shop.yaml");
         assert_eq!(join("scenarios/x/a.ron", "../m.yaml"), "scenarios/m.yaml");
@@ -283,8 +285,8 @@ mod tests {
     }
 
     #[test]
-    fn texts_are_sources_and_the_last_one_wins() {
-        let texts = Texts::new().with("a", "1").with("a", "2");
+    fn later_in_memory_source_overrides_an_earlier_one() {
+        let texts = InMemorySources::new().with("a", "1").with("a", "2");
         assert_eq!(texts.read("a"), Ok("2".to_owned()));
         assert_eq!(texts.read("b"), Err(ReadError::NotFound));
     }

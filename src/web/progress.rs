@@ -8,7 +8,7 @@ use prova_course::learner_progress::{VERSION, parse};
 use prova_course::lesson_progress::LessonProgress;
 use prova_course::progress_recovery::recover;
 use prova_dashboard::hosting::{self, LESSONS_FILE, PROGRESS_FILE};
-use prova_run::scenario::format_version::LaterVersion;
+use prova_run::scenario::format_version::NewerFormatVersion;
 use prova_texts::Key as _;
 
 use crate::host::Host;
@@ -52,7 +52,7 @@ impl Host {
         let Some(text) = self.store.text(file).map(str::to_owned) else {
             return Some(T::default());
         };
-        if LaterVersion::of_text(&text, VERSION).is_some() {
+        if NewerFormatVersion::from_text(&text, VERSION).is_some() {
             if self.refused.insert(file) {
                 self.warn(Web::Later.fill(self.lang(), &[("file", file)]));
             }
@@ -146,7 +146,7 @@ impl Host {
     }
 
     fn import_progress(&mut self, kind: &str, text: &str) -> Web {
-        if LaterVersion::of_text(text, VERSION).is_some() {
+        if NewerFormatVersion::from_text(text, VERSION).is_some() {
             return Web::Later;
         } else if kind == PROGRESS_FILE {
             let Some(progress) = parse(kind, text).value else { return Web::Unreadable };

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::Output;
 
-use prova::scenario::source::{ReadError, Sources, Texts};
+use prova::scenario::source::{InMemorySources, ReadError, Sources};
 use prova::scenario::{Overrides, insert_source_entry, load, source_from_arguments};
 
 use crate::{MANIFEST, code, err, folder, out, prova};
@@ -93,7 +93,7 @@ fn a_recording_replays_without_the_folder() {
     assert!(err(&output).contains("has no catalogue entry"), "{}", err(&output));
 }
 
-struct WithOption(Texts);
+struct WithOption(InMemorySources);
 
 impl Sources for WithOption {
     fn read(&self, name: &str) -> Result<String, ReadError> {
@@ -107,7 +107,9 @@ impl Sources for WithOption {
 
 #[test]
 fn a_saved_session_keeps_the_entries() {
-    let files = Texts::new().with("web.yaml", manifest()).with("b.ron", r#"(repositories: ["b"])"#);
+    let files = InMemorySources::new()
+        .with("web.yaml", manifest())
+        .with("b.ron", r#"(repositories: ["b"])"#);
     let all =
         files.clone().with("a.ron", scenario("\"b.ron\"")).with("entries/web.ron", NEEDS_TOKEN);
     let (sources, overrides) = (WithOption(all), Overrides::default());

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use prova::scenario::diagnostic::Diagnostics;
-use prova::scenario::source::Files;
+use prova::scenario::source::SourceFiles;
 use prova::scenario::yaml;
 use prova_http::{Kubeconfig, LoopbackClient};
 use prova_protocol::message::{JSON, Request};
@@ -52,7 +52,7 @@ impl Served {
         assert!(!line.is_empty(), "{}", err(&child.wait_with_output().unwrap()));
         let ready: Value = serde_json::from_str(&line).unwrap();
         let kubeconfig = PathBuf::from(ready["kubeconfig"].as_str().unwrap());
-        let mut files = Files::new();
+        let mut files = SourceFiles::new();
         let id = files.add("kubeconfig", std::fs::read_to_string(&kubeconfig).unwrap());
         let file = files.get(id).unwrap();
         let parsed = yaml::read(file, (id, file.whole()), &mut Diagnostics::new())[0].root.json();

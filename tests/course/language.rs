@@ -13,7 +13,7 @@ use prova::lab::build_cluster_spec;
 use prova::scenario::diagnostic::Severity;
 use prova::scenario::expect::EXPECTATIONS;
 use prova::scenario::settings::{self, SettingLookupError};
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::steps::Action;
 use prova::scenario::{self, Overrides, template};
 use prova::texts::Lang;
@@ -38,7 +38,7 @@ fn every_word_of_the_language_is_used_by_a_scenario() {
 #[test]
 fn the_template_loads_without_a_finding() {
     for lang in [Lang::Tr, Lang::En] {
-        let sources = Texts::new().with("t.ron", template(lang));
+        let sources = InMemorySources::new().with("t.ron", template(lang));
         let loaded = scenario::load(&["t.ron"], &Overrides::default(), &sources);
         assert_eq!(loaded.diagnostics, []);
         let plan = loaded.value.unwrap();
@@ -53,7 +53,12 @@ fn a_scenario_may_ask_for_an_older_kubernetes() {
     let flag = "kube-controller-manager.MaxUnavailableStatefulSet";
     let load = |cluster: &str| {
         let text = format!("(title: \"t\", cluster: ({cluster}))");
-        scenario::load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", &text)).value
+        scenario::load(
+            &["t.ron"],
+            &Overrides::default(),
+            &InMemorySources::new().with("t.ron", &text),
+        )
+        .value
     };
     let value = |cluster: &str| load(cluster).unwrap().cluster.settings.get(flag).cloned();
     assert_eq!(value(""), None);
@@ -75,7 +80,7 @@ fn sample(name: &str) -> String {
 #[test]
 fn a_scenario_of_an_older_version_is_read() {
     let text = sample("scenario-0.1.0.ron");
-    let sources = Texts::new().with("old.ron", &text);
+    let sources = InMemorySources::new().with("old.ron", &text);
     let loaded = scenario::load(&["old.ron"], &Overrides::default(), &sources);
     let errors = loaded.diagnostics.iter().filter(|found| found.severity == Severity::Error);
     assert_eq!(errors.map(|found| found.message(Lang::En)).collect::<Vec<_>>(), [""; 0]);
@@ -109,7 +114,7 @@ fn a_progress_of_an_older_version_is_read_whole() {
 
 #[test]
 fn the_command_line_wins_over_the_file_and_its_slips_are_shown() {
-    let sources = Texts::new().with("t.ron", template(Lang::Tr));
+    let sources = InMemorySources::new().with("t.ron", template(Lang::Tr));
     let overrides = Overrides {
         seed: Some(7),
         until: Some("2h".to_owned()),
@@ -135,7 +140,7 @@ fn the_command_line_wins_over_the_file_and_its_slips_are_shown() {
 fn a_bare_manifest_becomes_a_run_in_which_everything_must_work() {
     let manifest =
         template(Lang::Tr).split("inline(r#\"").nth(1).unwrap().split("\"#").next().unwrap();
-    let sources = Texts::new().with("web.yaml", manifest);
+    let sources = InMemorySources::new().with("web.yaml", manifest);
     let overrides = Overrides { nodes: Some(4), ..Overrides::default() };
     let plan = scenario::load(&["web.yaml"], &overrides, &sources).value.unwrap();
     let words: Vec<&str> = plan.expect.iter().map(|demand| demand.value.word()).collect();

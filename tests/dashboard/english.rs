@@ -5,7 +5,7 @@ use prova::course::exercise_schema::localized_exercise;
 use prova::course::grading::{Submission, load_submission};
 use prova::course::scenario_translations::{ScenarioTranslations, bookmark_names};
 use prova::dashboard::app::DisplayOptions;
-use prova::scenario::source::Texts as Files;
+use prova::scenario::source::InMemorySources as Files;
 use prova::scenario::{Overrides, load};
 use prova::texts::Lang;
 

@@ -9,7 +9,7 @@ use prova::dashboard::app::{App, DisplayOptions, LoadedScenario};
 use prova::dashboard::key_press::{Key, KeyPress, parse_key_sequence};
 use prova::kernel::{Digest, SimTime, Span};
 use prova::lab::{Run, RunOptions, Timeline};
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 
 use crate::stage::{keys, open, open_text, planned, screen_text, settle};
@@ -17,7 +17,8 @@ use crate::stage::{keys, open, open_text, planned, screen_text, settle};
 /// More nodes than anything is played ahead for; little happens to them.
 fn large() -> (Arc<Plan>, App) {
     let text = "(title: \"büyük\", until: \"30s\", cluster: (nodes: [(name: \"n\", count: 501)]))";
-    let loaded = load(&["b.ron"], &Overrides::default(), &Texts::new().with("b.ron", text));
+    let loaded =
+        load(&["b.ron"], &Overrides::default(), &InMemorySources::new().with("b.ron", text));
     let plan = Arc::new(loaded.value.expect("a scenario"));
     let (name, text) = ("b.ron".to_owned(), Some(text.to_owned()));
     let mut app = App::new(

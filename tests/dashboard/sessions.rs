@@ -7,7 +7,7 @@ use prova::course::LearnerProgress;
 use prova::dashboard::app::{App, DisplayOptions, Effect, LoadedScenario};
 use prova::kernel::Digest;
 use prova::lab::{Run, RunOptions};
-use prova::scenario::source::{Sources as _, Texts};
+use prova::scenario::source::{InMemorySources, Sources as _};
 use prova::scenario::source_from_arguments::{ScenarioSource, scenario_source};
 use prova::scenario::{Overrides, Plan, load};
 
@@ -119,7 +119,7 @@ fn a_text_that_plays_something_else_is_not_given_out() {
     assert_eq!(scenario_source(&names, &flag, &other, &common::Files), None);
     // A manifest that came through a pipe stands in the text itself.
     let pipe = common::Files.read(SHOP).expect("a manifest");
-    let texts = Texts::new().with("stdin.yaml", pipe);
+    let texts = InMemorySources::new().with("stdin.yaml", pipe);
     let loaded = load(&["stdin.yaml"], &Overrides::default(), &texts).value.expect("a plan");
     let piped =
         scenario_source(&["stdin.yaml"], &Overrides::default(), &loaded, &texts).expect("a text");

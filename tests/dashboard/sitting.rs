@@ -12,7 +12,7 @@ use prova::dashboard::app::{App, DisplayOptions, Effect, GradingUpdate};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::kernel::SimTime;
 use prova::scenario::insert_source_entry::with_field;
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::texts::Lang;
 
 use crate::stage::{keys, screen_text, settle};
@@ -46,7 +46,7 @@ pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
     let disk = exercise
         .handouts()
         .into_iter()
-        .fold(Texts::new(), |disk, (name, text)| disk.with(name, text));
+        .fold(InMemorySources::new(), |disk, (name, text)| disk.with(name, text));
     let disk = disk.with(exercise.desk_file(), text);
     let loaded =
         load_submission(&exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });

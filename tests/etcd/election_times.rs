@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use prova::lab::{Run, RunOptions, VerdictStatus, measure, quantiles, sweep};
 use prova::scenario::load::Loaded;
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 
 const LAN: &str = include_str!("../../scenarios/raft/randomized-timeouts.ron");
@@ -14,7 +14,7 @@ const WAN: &str = include_str!("../../scenarios/raft/wan-two-failed.ron");
 fn loaded(text: &str, settings: &[&str]) -> Loaded<Plan> {
     let settings = settings.iter().map(|it| (*it).to_owned()).collect();
     let overrides = Overrides { settings, ..Overrides::default() };
-    load(&["t.ron"], &overrides, &Texts::new().with("t.ron", text))
+    load(&["t.ron"], &overrides, &InMemorySources::new().with("t.ron", text))
 }
 
 fn plan(text: &str, settings: &[&str]) -> Arc<Plan> {

@@ -6,9 +6,9 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select};
 
 use prova::scenario::diagnostic::Diagnostics;
-use prova::scenario::source::{FileId, SourceFile, Texts};
-use prova::scenario::syntax_tree::{Node, Value};
-use prova::scenario::yaml::{self, Piece};
+use prova::scenario::source::{FileId, InMemorySources, SourceFile};
+use prova::scenario::syntax_tree::{SyntaxNode, Value};
+use prova::scenario::yaml::{self, DocumentPart};
 use prova::scenario::{self, Overrides};
 
 /// Values in every style, separated by `¦`; `¶` begins a line that is indented further than its key.
@@ -68,7 +68,7 @@ fn stream() -> impl Strategy<Value = String> {
         .prop_map(|(all, line)| (all.join("\n---\n") + "\n").replace('\n', line))
 }
 
-fn without_ids(node: &mut Node) {
+fn without_ids(node: &mut SyntaxNode) {
     node.id = 0;
     if let Value::Seq(items) = &mut node.value {
         items.iter_mut().for_each(without_ids);
@@ -78,12 +78,12 @@ fn without_ids(node: &mut Node) {
 }
 
 /// The documents of a text, put together from its pieces.
-fn from_pieces(file: &SourceFile) -> Option<Vec<Node>> {
+fn from_pieces(file: &SourceFile) -> Option<Vec<SyntaxNode>> {
     let (mut documents, mut items) = (Vec::new(), Vec::new());
-    yaml::read_pieces(file, &mut |piece| {
+    yaml::read_streaming(file, &mut |piece| {
         match piece {
-            Piece::Item(_, item) => items.push(item),
-            Piece::Document(mut root) => {
+            DocumentPart::Item(_, item) => items.push(item),
+            DocumentPart::Document(mut root) => {
                 if let Value::Map(entries) = &mut root.value
                     && let Some(list) = entries.iter_mut().find(|entry| entry.key == "items")
                     && let Value::Seq(own) = &mut list.value.value
@@ -103,7 +103,7 @@ fn compare(text: &str) -> bool {
     let (file, mut found) = (SourceFile::new("a.yaml", text), Diagnostics::new());
     let Some(mut pieces) = from_pieces(&file) else { return false };
     let whole = yaml::read(&file, (FileId::default(), file.whole()), &mut found);
-    let mut whole: Vec<Node> = whole.into_iter().map(|document| document.root).collect();
+    let mut whole: Vec<SyntaxNode> = whole.into_iter().map(|document| document.root).collect();
     whole.retain(|root| root.value != Value::Null);
     pieces.iter_mut().chain(&mut whole).for_each(without_ids);
     assert_eq!(found.iter().count(), 0, "{text:?}");
@@ -151,8 +151,11 @@ fn json_lists_and_streams_are_read_in_pieces() {
 
 /// The objects and the remaining text of a dump, as a debug print.
 fn loaded(text: &str) -> (String, String) {
-    let loaded =
-        scenario::load(&["d.yaml"], &Overrides::default(), &Texts::new().with("d.yaml", text));
+    let loaded = scenario::load(
+        &["d.yaml"],
+        &Overrides::default(),
+        &InMemorySources::new().with("d.yaml", text),
+    );
     let cluster = loaded.value.unwrap().cluster;
     (format!("{cluster:?}"), loaded.files.get(FileId(0)).unwrap().text.clone())
 }

@@ -9,8 +9,8 @@ use std::path::Path;
 use proptest::prelude::*;
 
 use prova::scenario::diagnostic::Diagnostics;
-use prova::scenario::source::{Files, ReadError, Texts};
-use prova::scenario::syntax_tree::Node;
+use prova::scenario::source::{InMemorySources, ReadError, SourceFiles};
+use prova::scenario::syntax_tree::SyntaxNode;
 use prova::scenario::{self, Overrides, render_diagnostics, ron};
 use prova::texts::Lang;
 
@@ -37,7 +37,7 @@ fn collect(folder: &Path, texts: &mut Vec<(String, String)>) {
 
 /// Loads a text under a name and shows all findings; panics where the intake or the renderer do.
 fn swallow(name: &str, text: &str) {
-    let sources = Texts::new().with(name, text);
+    let sources = InMemorySources::new().with(name, text);
     let loaded = scenario::load(&[name], &Overrides::default(), &sources);
     for lang in [Lang::Tr, Lang::En] {
         let shown = render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, lang);
@@ -171,8 +171,8 @@ proptest! {
 }
 
 /// The tree of a text that the reader of this program takes without complaint.
-fn accepted(text: &str) -> Option<Node> {
-    let (mut files, mut found) = (Files::new(), Diagnostics::new());
+fn accepted(text: &str) -> Option<SyntaxNode> {
+    let (mut files, mut found) = (SourceFiles::new(), Diagnostics::new());
     let id = files.add("x.ron", text);
     let file = files.get(id).unwrap().clone();
     ron::read(&file, id, &mut found).filter(|_| !found.has_errors())
@@ -183,7 +183,7 @@ fn accepts(text: &str) -> bool {
 }
 
 /// Whether values without names stand before values with names somewhere.
-fn mixes(node: &Node) -> bool {
+fn mixes(node: &SyntaxNode) -> bool {
     let entries = node.entries();
     entries.iter().any(|entry| entry.key.is_empty() || mixes(&entry.value))
         || node.items().iter().any(mixes)

@@ -6,7 +6,7 @@ use prova::kernel::{SimTime, Span};
 use prova::lab::{
     ClientOutput, Clients, KubectlProgress, KubectlSession, Run, RunOptions, Timeline,
 };
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 use prova_protocol::message::{JSON, Request, Response};
 use serde_json::{Value, json};
@@ -28,7 +28,8 @@ pub(crate) struct Session {
 }
 
 pub(crate) fn plan(scenario: &str) -> Arc<Plan> {
-    let loaded = load(&["s.ron"], &Overrides::default(), &Texts::new().with("s.ron", scenario));
+    let loaded =
+        load(&["s.ron"], &Overrides::default(), &InMemorySources::new().with("s.ron", scenario));
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{:?}\n{scenario}", loaded.diagnostics)))
 }
 

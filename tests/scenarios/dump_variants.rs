@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use prova::api::{Kind, Pod, Resource as _};
 use prova::lab::{Run, RunOptions, Verdict, VerdictCause, VerdictStatus};
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 use serde_json::{Value, json};
 
@@ -97,7 +97,8 @@ fn text(items: &[Value]) -> String {
 }
 
 fn plan(dump: &str, scenario: Option<&str>) -> Plan {
-    let sources = Texts::new().with("dump.json", dump).with("s.ron", scenario.unwrap_or_default());
+    let sources =
+        InMemorySources::new().with("dump.json", dump).with("s.ron", scenario.unwrap_or_default());
     let name = if scenario.is_some() { "s.ron" } else { "dump.json" };
     let until = scenario.is_none().then(|| "7m".to_owned());
     let loaded = load(&[name], &Overrides { until, ..Overrides::default() }, &sources);

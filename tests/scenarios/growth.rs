@@ -6,7 +6,7 @@ use prova::api::Kind;
 use prova::kernel::{SimTime, Span};
 use prova::lab::{Run, RunOptions};
 use prova::observe::trace_lines;
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 
 /// Ten pods come and go every minute; `@volumes` and `@expect` are filled in.
@@ -32,7 +32,8 @@ const EPHEMERAL: &str = "{name: v, ephemeral: {volumeClaimTemplate: {spec: \
 
 fn churn(volumes: &str, expect: &str) -> Run {
     let text = CHURN.replace("@volumes", volumes).replace("@expect", expect);
-    let loaded = load(&["s.ron"], &Overrides::default(), &Texts::new().with("s.ron", &*text));
+    let loaded =
+        load(&["s.ron"], &Overrides::default(), &InMemorySources::new().with("s.ron", &*text));
     let plan = Arc::new(loaded.value.expect("a valid scenario"));
     Run::new(plan, RunOptions::default()).expect("a checked plan is built")
 }

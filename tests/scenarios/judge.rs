@@ -8,7 +8,7 @@ use proptest::test_runner::TestRunner;
 use prova::kernel::{SimTime, Span};
 use prova::lab::{ExpectationOutcome, Run, RunOptions, holds};
 use prova::scenario::expect::Expectation;
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 
 const MANIFEST: &str = r#"
@@ -89,7 +89,8 @@ fn plan(steps: &str, traffic: &str, expectations: &[String]) -> Arc<Plan> {
         cluster: (etcd: 3, nodes: [(name: "n", count: 2)]), traffic: [{traffic}], expect: [{}])"##,
         expectations.join(",\n")
     );
-    let loaded = load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text));
+    let loaded =
+        load(&["t.ron"], &Overrides::default(), &InMemorySources::new().with("t.ron", text));
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics)))
 }
 

@@ -16,7 +16,7 @@ use prova::kernel::SimTime;
 use prova::lab::{Run, RunOptions, RunReport};
 use prova::observe::ObjectChange;
 use prova::observe::invalidation_journal::JournalEntry;
-use prova::scenario::source::{ReadError, Texts};
+use prova::scenario::source::{InMemorySources, ReadError};
 use prova::scenario::{Overrides, Plan, load};
 
 fn number(name: &str) -> Option<u64> {
@@ -134,7 +134,7 @@ const FROM_DUMP: &str = r#"(
 
 #[test]
 fn a_run_from_a_dump_writes_the_same_objects() {
-    let texts = Texts::new()
+    let texts = InMemorySources::new()
         .with("dump.ron", FROM_DUMP)
         .with("shop.yaml", include_str!("../../scenarios/dumps/shop.yaml"));
     let loaded = load(&["dump.ron"], &Overrides::default(), &texts);

@@ -26,7 +26,7 @@ use crate::cli::run_setup::show_errors;
 use crate::cli::{catalog_option, windows_support};
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::LoadedDump;
-use crate::scenario::source::{Files, Sources as _};
+use crate::scenario::source::{SourceFiles, Sources as _};
 use crate::texts::ask::Command;
 use crate::texts::cli::Talk;
 use crate::texts::diagnostics::cluster_dump::VALUES_DROPPED;
@@ -163,7 +163,7 @@ fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs
 
 /// Formats warnings as usual and notes as plain sentences. The note about dropped values is omitted, since no
 /// answer shows values.
-fn format_remarks(diagnostics: Vec<Diagnostic>, files: &Files, lang: Lang) -> Vec<String> {
+fn format_remarks(diagnostics: Vec<Diagnostic>, files: &SourceFiles, lang: Lang) -> Vec<String> {
     let (notes, warnings): (Vec<_>, Vec<_>) =
         diagnostics.into_iter().partition(|diagnostic| diagnostic.severity == Severity::Note);
     let notes = notes.iter().filter(|diagnostic| diagnostic.code.code != VALUES_DROPPED.code);
@@ -174,7 +174,7 @@ fn format_remarks(diagnostics: Vec<Diagnostic>, files: &Files, lang: Lang) -> Ve
 
 /// A dump that is truncated at a line break is still valid YAML, but lacks the final `kind: List` that
 /// kubectl writes.
-fn find_truncated_list(files: &Files) -> Option<(&str, usize)> {
+fn find_truncated_list(files: &SourceFiles) -> Option<(&str, usize)> {
     files.iter().find_map(|file| {
         let mut last = file.text.lines().rev().take_while(|line| !line.starts_with("---"));
         let is_list = last.clone().any(|line| line.starts_with("items:"));

@@ -10,7 +10,7 @@ use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
 use crate::scenario::insert_source_entry::{rebase_paths, with_entry, with_field};
 use crate::scenario::load::load;
-use crate::scenario::normalize_windows_paths::portable;
+use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::plan::ClusterPlan;
 use crate::scenario::source_from_arguments::scenario_source;
 use crate::scenario::{Overrides, template};
@@ -69,7 +69,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 }
 
 fn create(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit> {
-    let file = portable(&args.file);
+    let file = normalize_path(&args.file);
     let (lang, file) = (screen.lang, file.as_str());
     if let Some(error) = check_extension(file, lang) {
         return Err(report_error(&error, CliExit::Usage, screen));

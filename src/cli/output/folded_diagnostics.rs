@@ -4,7 +4,7 @@ use crate::kernel::OrderedMap;
 use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::render_diagnostics;
-use crate::scenario::source::Files;
+use crate::scenario::source::SourceFiles;
 use crate::texts::cli::Talk;
 use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::narration::NarrationSummary;
@@ -43,7 +43,7 @@ fn limit_per_code(
 /// verdict, so they get one line per code.
 pub(in crate::cli) fn format_lines(
     diagnostics: &[Diagnostic],
-    files: &Files,
+    files: &SourceFiles,
     lang: Lang,
 ) -> Vec<String> {
     let max = |severity: Severity| if severity == Severity::Note { 1 } else { MAX_LINES_PER_CODE };
@@ -71,7 +71,7 @@ pub(in crate::cli) fn format_lines(
 /// Formats the diagnostics with their source locations, followed by a total.
 pub(in crate::cli) fn format_blocks(
     diagnostics: &[Diagnostic],
-    files: &Files,
+    files: &SourceFiles,
     lang: Lang,
 ) -> String {
     let mut blocks = Vec::new();

@@ -4,7 +4,7 @@ use std::fmt;
 use std::io::Error;
 
 use crate::course::learner_progress;
-use crate::scenario::format_version::LaterVersion;
+use crate::scenario::format_version::NewerFormatVersion;
 use crate::scenario::schema::LANGUAGE_VERSION;
 use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
@@ -14,11 +14,12 @@ use crate::cli::output::file_error::FileAccessError;
 
 /// Wrapped in an I/O error, so that it aborts any operation that opens the file.
 #[derive(Debug)]
-struct NewerFormatError(LaterVersion);
+struct NewerFormatError(NewerFormatVersion);
 
 impl NewerFormatError {
     fn text(&self, lang: Lang) -> String {
-        let args = [("found", self.0.found.to_string()), ("known", self.0.known.to_string())];
+        let args =
+            [("found", self.0.declared.to_string()), ("known", self.0.supported.to_string())];
         Compatibility::LaterFormat.fill(lang, &args)
     }
 }
@@ -53,7 +54,7 @@ pub(in crate::cli) fn check_session_version(
 }
 
 fn check_version(name: &str, bytes: &[u8], supported: i128) -> Result<(), FileAccessError> {
-    let newer = LaterVersion::of_text(&String::from_utf8_lossy(bytes), supported);
+    let newer = NewerFormatVersion::from_text(&String::from_utf8_lossy(bytes), supported);
     newer.map_or(Ok(()), |newer| {
         Err(file_error::read_error(name, Error::other(NewerFormatError(newer))))
     })

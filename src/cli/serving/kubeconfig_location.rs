@@ -7,7 +7,7 @@ use prova_http::{Kubeconfig, LoopbackClient};
 use prova_protocol::message::Request;
 
 use crate::scenario::diagnostic::Diagnostics;
-use crate::scenario::source::Files;
+use crate::scenario::source::SourceFiles;
 use crate::scenario::yaml;
 use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
@@ -81,7 +81,7 @@ pub(in crate::cli) fn find(explicit: Option<&str>) -> Option<Kubeconfig> {
 /// A kubeconfig that a server wrote, even if kubectl has rewritten it since.
 fn read(path: &Path) -> Option<Kubeconfig> {
     let text = path.is_file().then(|| read_text_file::read(path))?.ok()?;
-    let mut files = Files::new();
+    let mut files = SourceFiles::new();
     let id = files.add("kubeconfig", text);
     let file = files.get(id)?;
     let documents = yaml::read(file, (id, file.whole()), &mut Diagnostics::new());

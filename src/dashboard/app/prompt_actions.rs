@@ -7,7 +7,7 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{ForkChange, RunsBySeed, SeedLine, UserAction};
 use crate::narration::number_format;
 use crate::scenario::insert_source_entry::has_comment;
-use crate::scenario::normalize_windows_paths::portable;
+use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::Sources;
 use crate::scenario::steps::Action;
 use crate::scenario::{action_with_objects, parse_live_action, settings};
@@ -201,7 +201,7 @@ impl App {
                 if !session.is_changed() {
                     return Err(self.words().text(Say::NothingToSave));
                 }
-                if portable(input).split('/').any(|part| part == "..") {
+                if normalize_path(input).split('/').any(|part| part == "..") {
                     return Err(Say::NoFolderAbove.text(lang).to_owned());
                 }
                 let text = self.session(input);

@@ -41,7 +41,7 @@ use crate::api::{Kind, Object, PersistentVolumeClaim, Resource as _, StorageClas
 use crate::kernel::OrderedSet;
 use crate::programs::Catalog;
 use crate::scenario::manifest::Manifest;
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use object_index::ObjectIndex;
 
 #[doc(hidden)]
@@ -186,17 +186,17 @@ fn runtime_created_config_caveats(manifests: &[&Manifest], all: &ObjectIndex<'_>
     caveats
 }
 
-fn role_allows(role: &Node, verb: &str, kind: Kind) -> bool {
-    let rules = role.get("rules").map(Node::items).unwrap_or_default();
-    let has = |rule: &Node, field: &str, word: &str| {
-        let words = rule.get(field).map(Node::items).unwrap_or_default();
+fn role_allows(role: &SyntaxNode, verb: &str, kind: Kind) -> bool {
+    let rules = role.get("rules").map(SyntaxNode::items).unwrap_or_default();
+    let has = |rule: &SyntaxNode, field: &str, word: &str| {
+        let words = rule.get(field).map(SyntaxNode::items).unwrap_or_default();
         words.iter().any(|node| node.text().is_some_and(|text| text == word || text == "*"))
     };
     rules.iter().any(|rule| has(rule, "resources", kind.facts().plural) && has(rule, "verbs", verb))
 }
 
 /// The names of all objects of a kind that a pod cannot start without.
-fn collect_required_names<'a>(node: &'a Node, kind: Kind, found: &mut Vec<&'a str>) {
+fn collect_required_names<'a>(node: &'a SyntaxNode, kind: Kind, found: &mut Vec<&'a str>) {
     let (keys, name): (&[&str], &str) = if kind == Kind::Secret {
         (&["secret", "secretRef", "secretKeyRef"], "secretName")
     } else {
@@ -207,7 +207,7 @@ fn collect_required_names<'a>(node: &'a Node, kind: Kind, found: &mut Vec<&'a st
             entry.value.get("optional").is_some_and(|node| node.value == Value::Bool(true));
         if keys.contains(&entry.key.as_str()) && !optional {
             let named = entry.value.get(name).or_else(|| entry.value.get("name"));
-            found.extend(named.and_then(Node::text));
+            found.extend(named.and_then(SyntaxNode::text));
         }
         collect_required_names(&entry.value, kind, found);
     }
@@ -437,10 +437,10 @@ impl Caveat {
 mod tests {
     use super::*;
     use crate::scenario::load::manifests;
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
 
     pub(super) fn caveats_in(text: String) -> Vec<Caveat> {
-        let sources = Texts::new().with("a.yaml", text);
+        let sources = InMemorySources::new().with("a.yaml", text);
         let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
         find_caveats(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
     }

@@ -4,13 +4,13 @@
 //! tree, so matching words in comments or notes are ignored.
 
 use super::diagnostic::Diagnostics;
-use super::normalize_windows_paths::{is_absolute, portable};
+use super::normalize_windows_paths::{is_absolute, normalize_path};
 use super::ron;
 use super::schema::Scenario;
 use super::settings;
-use super::source::{Files, Span, join};
-use super::syntax_tree::deserializer::{self, Cx};
-use super::syntax_tree::{Node, Value};
+use super::source::{SourceFiles, Span, join};
+use super::syntax_tree::deserializer::{self, DeserializeContext};
+use super::syntax_tree::{SyntaxNode, Value};
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_insert_source_entry::*;
@@ -97,7 +97,7 @@ pub fn with_setting(text: &str, name: &str, value: &str) -> Option<String> {
     };
     let root = parse_tree(text)?;
     let set = field(&root, "cluster").and_then(|cluster| field(cluster, "settings"));
-    let set = set.map(Node::entries).unwrap_or_default();
+    let set = set.map(SyntaxNode::entries).unwrap_or_default();
     let same = |key: &str| settings::find(key).is_ok_and(|setting| setting.full_name() == full);
     let existing = set.iter().find(|entry| same(&entry.key));
     let name = existing.map_or(full.as_str(), |entry| entry.key.as_str());
@@ -123,7 +123,7 @@ pub fn with_nodes(text: &str, count: u32) -> Option<String> {
     with_field(text, &["cluster", "nodes"], &format!("[{counted}]"))
 }
 
-fn field<'n>(node: &'n Node, name: &str) -> Option<&'n Node> {
+fn field<'n>(node: &'n SyntaxNode, name: &str) -> Option<&'n SyntaxNode> {
     node.entries().iter().find(|entry| entry.key == name).map(|entry| &entry.value)
 }
 
@@ -165,11 +165,11 @@ fn replace_span(text: &str, span: Span, replacement: &str) -> Option<String> {
 
 /// Parses a scenario without checking its names.
 pub(super) fn parse_scenario(text: &str) -> Option<Scenario> {
-    let mut files = Files::new();
+    let mut files = SourceFiles::new();
     let id = files.add("scenario", text);
     let file = files.get(id)?.clone();
     let root = ron::read(&file, id, &mut Diagnostics::new())?;
-    deserializer::read(&root, "scenario", &mut Cx::new(&file, id))
+    deserializer::read(&root, "scenario", &mut DeserializeContext::new(&file, id))
 }
 
 /// Whether a text can be read as RON.
@@ -183,8 +183,8 @@ pub(super) fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
-pub(super) fn parse_tree(text: &str) -> Option<Node> {
-    let mut files = Files::new();
+pub(super) fn parse_tree(text: &str) -> Option<SyntaxNode> {
+    let mut files = SourceFiles::new();
     let id = files.add("scenario", text);
     let file = files.get(id)?.clone();
     let mut diagnostics = Diagnostics::new();
@@ -200,7 +200,7 @@ pub fn rebase_paths(text: &str, old: &str, new: &str) -> Option<String> {
     let mut paths = Vec::new();
     collect_manifest_paths(&root, false, &mut paths);
     paths.sort_by_key(|(span, _)| std::cmp::Reverse(span.start));
-    let new = portable(new);
+    let new = normalize_path(new);
     let depth = new.split('/').filter(|part| !part.is_empty() && *part != ".").count();
     let up = if is_absolute(&new) { String::new() } else { "../".repeat(depth.saturating_sub(1)) };
     paths.into_iter().try_fold(text.to_owned(), |text, (span, path)| {
@@ -211,7 +211,7 @@ pub fn rebase_paths(text: &str, old: &str, new: &str) -> Option<String> {
 }
 
 /// Collects the paths in the `apply` and `programs` lists, in `apply` steps and in `cluster.from`.
-fn collect_manifest_paths(node: &Node, is_path: bool, paths: &mut Vec<(Span, String)>) {
+fn collect_manifest_paths(node: &SyntaxNode, is_path: bool, paths: &mut Vec<(Span, String)>) {
     match &node.value {
         Value::Str(text) if is_path => paths.push((node.span, text.clone())),
         Value::Seq(nodes) => {

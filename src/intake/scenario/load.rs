@@ -16,13 +16,15 @@ use crate::scenario::check::{self, NameInventory, ScenarioChecker};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::dump::ClusterDump;
 use crate::scenario::expect::Expectation;
-use crate::scenario::format_version::LaterVersion;
+use crate::scenario::format_version::NewerFormatVersion;
 use crate::scenario::manifest::{self, Manifest};
 use crate::scenario::plan::{Plan, step_manifest};
 use crate::scenario::schema::{LANGUAGE_VERSION, ManifestSource, Scenario, Step};
-use crate::scenario::source::{FileId, Files, Place, ReadError, Sources, Span, join};
+use crate::scenario::source::{
+    FileId, ReadError, SourceFiles, SourceLocation, Sources, Span, join,
+};
 use crate::scenario::steps::Action;
-use crate::scenario::syntax_tree::deserializer::{self, Cx};
+use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{caveats, default_scenario, limits, overrides, ron};
 use crate::texts::diagnostics::{
@@ -42,14 +44,14 @@ pub struct Loaded<T> {
     /// The loaded value; `None` if there were errors.
     pub value: Option<T>,
     /// The source files, for rendering diagnostics.
-    pub files: Files,
+    pub files: SourceFiles,
     /// All errors, warnings and notes, in source order.
     pub diagnostics: Vec<Diagnostic>,
 }
 
 impl<T> Loaded<T> {
     /// Discards the value if there are errors.
-    fn new(value: Option<T>, files: Files, diagnostics: Diagnostics) -> Loaded<T> {
+    fn new(value: Option<T>, files: SourceFiles, diagnostics: Diagnostics) -> Loaded<T> {
         let value = value.filter(|_| !diagnostics.has_errors());
         Loaded { value, files, diagnostics: diagnostics.into_sorted() }
     }
@@ -123,7 +125,7 @@ pub fn load(names: &[&str], overrides: &Overrides, sources: &dyn Sources) -> Loa
         [name] => loader.load_scenario(name, &manifests, overrides),
         [_, second, ..] => {
             let file = loader.files.add(*second, "");
-            let location = Place { file, ..Place::default() };
+            let location = SourceLocation { file, ..SourceLocation::default() };
             let several = Diagnostic::error(&file_texts::SEVERAL_SCENARIOS, location);
             loader.diagnostics.push(several.arg("file", *second));
             None
@@ -162,7 +164,7 @@ pub fn manifests(names: &[&str], sources: &dyn Sources) -> Loaded<Vec<Manifest>>
 
 struct ScenarioLoader<'s> {
     sources: &'s dyn Sources,
-    files: Files,
+    files: SourceFiles,
     diagnostics: Diagnostics,
     /// Whether `--until` overrides the end time.
     shortened: bool,
@@ -175,7 +177,7 @@ struct ScenarioLoader<'s> {
 
 impl<'s> ScenarioLoader<'s> {
     fn new(sources: &'s dyn Sources) -> Self {
-        let (files, diagnostics) = (Files::new(), Diagnostics::new());
+        let (files, diagnostics) = (SourceFiles::new(), Diagnostics::new());
         let (shortened, extras, dump) = (false, ScenarioExtras::default(), None);
         ScenarioLoader {
             sources,
@@ -197,7 +199,7 @@ impl<'s> ScenarioLoader<'s> {
                 self.diagnostics.push(read_error_diagnostic(
                     name,
                     error,
-                    Place { file, ..Place::default() },
+                    SourceLocation { file, ..SourceLocation::default() },
                 ));
                 None
             }
@@ -291,10 +293,10 @@ impl<'s> ScenarioLoader<'s> {
         let id = self.files.add(name, text);
         let file = self.files.get(id)?.clone();
         let root = ron::read(&file, id, &mut self.diagnostics)?;
-        let mut cx = Cx::new(&file, id);
+        let mut cx = DeserializeContext::new(&file, id);
         let scenario: Option<Scenario> = deserializer::read(&root, "scenario", &mut cx);
         // For a newer format version, report the version instead of the parse errors.
-        let later = LaterVersion::of_tree(&root, LANGUAGE_VERSION);
+        let later = NewerFormatVersion::from_tree(&root, LANGUAGE_VERSION);
         if let Some(later) = later.filter(|_| cx.found.has_errors()) {
             self.diagnostics.push(later.error(&unknown_names::LANGUAGE_VERSION, id));
             return None;
@@ -387,8 +389,10 @@ impl<'s> ScenarioLoader<'s> {
         };
         // Treat zero as one, because the earlier placeholders are still expanded.
         let copies = many.numbers.values().map(|count| u64::from(count.value.max(1)));
-        let (copies, location) =
-            (copies.fold(1, u64::saturating_mul), Place { file: from.1, span: apply.span });
+        let (copies, location) = (
+            copies.fold(1, u64::saturating_mul),
+            SourceLocation { file: from.1, span: apply.span },
+        );
         if copies > limits::COPIES {
             let max = limits::COPIES.to_string();
             self.diagnostics.push(
@@ -443,7 +447,7 @@ impl<'s> ScenarioLoader<'s> {
         (scenario, id): (&str, FileId),
         apply: &Spanned<ManifestSource>,
     ) -> Option<(String, String)> {
-        let location = Place { file: id, span: apply.span };
+        let location = SourceLocation { file: id, span: apply.span };
         match &apply.value {
             ManifestSource::Inline(text) => Some((format!("{scenario}#inline"), text.clone())),
             ManifestSource::File(path) => {
@@ -502,7 +506,7 @@ impl<'s> ScenarioLoader<'s> {
     }
 }
 
-fn read_error_diagnostic(name: &str, error: ReadError, location: Place) -> Diagnostic {
+fn read_error_diagnostic(name: &str, error: ReadError, location: SourceLocation) -> Diagnostic {
     match error {
         ReadError::NotFound => Diagnostic::error(&file_texts::FILE_NOT_FOUND, location),
         ReadError::NotUtf8 => Diagnostic::error(&file_texts::FILE_NOT_UTF8, location),

@@ -5,7 +5,7 @@ use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::load::Overrides;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::schema::{Cluster, NodeGroup, Scenario};
-use crate::scenario::source::{FileId, Files, Place, Span};
+use crate::scenario::source::{FileId, SourceFiles, SourceLocation, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::ron_syntax as ron_texts;
 
@@ -29,7 +29,7 @@ fn unused_group_name(others: &[NodeGroup]) -> String {
 pub(crate) fn apply_overrides(
     scenario: &mut Scenario,
     overrides: &Overrides,
-    (files, diagnostics): (&mut Files, &mut Diagnostics),
+    (files, diagnostics): (&mut SourceFiles, &mut Diagnostics),
 ) -> Option<FileId> {
     if let Some(seed) = overrides.seed {
         scenario.seed = seed;
@@ -60,7 +60,7 @@ pub(crate) fn apply_overrides(
         match text.parse::<Duration>() {
             Ok(value) => scenario.until = Spanned { value, span: Span::default() },
             Err(_) => {
-                let location = Place { file: FileId(files.iter().count()), span };
+                let location = SourceLocation { file: FileId(files.iter().count()), span };
                 let bad = Diagnostic::error(&ron_texts::BAD_DURATION, location);
                 diagnostics.push(bad.arg("path", "--until").arg("found", text.as_str()));
             }

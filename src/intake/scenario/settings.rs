@@ -26,7 +26,7 @@ use std::sync::LazyLock;
 use crate::cluster::{Configs, SettingError as Refused, settings};
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::did_you_mean::nearest;
-use crate::scenario::source::Files;
+use crate::scenario::source::SourceFiles;
 use crate::scenario::yaml;
 use crate::texts::diagnostics::component_flags::{FlagFormat, SettingTypeName as Expected};
 use crate::texts::{Key as _, Lang, LocalizedText};
@@ -117,7 +117,7 @@ impl SettingInfo {
         if text.trim().is_empty() || text.trim_start().starts_with('{') {
             return text.to_owned();
         }
-        let mut files = Files::new();
+        let mut files = SourceFiles::new();
         let id = files.add(self.flag, text);
         let Some(file) = files.get(id) else { return text.to_owned() };
         let mut diagnostics = Diagnostics::new();

@@ -10,8 +10,8 @@ use prova_protocol::message::{JSON, Request, Response};
 use prova_protocol::protobuf;
 use prova_syntax::diagnostic::{Diagnostics, Severity};
 use prova_syntax::render_diagnostics::in_one_line;
-use prova_syntax::source::Files;
-use prova_syntax::syntax_tree::{self, Node};
+use prova_syntax::source::SourceFiles;
+use prova_syntax::syntax_tree::{self, SyntaxNode};
 use prova_syntax::{text_encoding, yaml};
 use serde_json::Value;
 
@@ -78,7 +78,7 @@ pub(super) fn unsupported_media_type(accepted: &[&str]) -> Response {
 ///
 /// Errors: the first syntax error, with its location.
 pub fn documents(name: &str, bytes: Vec<u8>) -> Result<Vec<Value>, String> {
-    let mut files = Files::new();
+    let mut files = SourceFiles::new();
     let id = files.add(name, text_encoding::decode(bytes).text);
     let Some(file) = files.get(id) else { return Ok(Vec::new()) };
     let mut diagnostics = Diagnostics::new();
@@ -96,7 +96,7 @@ pub fn documents(name: &str, bytes: Vec<u8>) -> Result<Vec<Value>, String> {
 }
 
 /// In a patch, `null` removes a field.
-fn to_json_with_nulls(node: &Node) -> Value {
+fn to_json_with_nulls(node: &SyntaxNode) -> Value {
     if let syntax_tree::Value::Map(entries) = &node.value {
         return entries
             .iter()

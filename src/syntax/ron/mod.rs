@@ -1,8 +1,8 @@
 //! Parses RON into a syntax tree with source locations and reports all syntax errors at once.
 //!
-//! The grammar is RON's own (ron-rs/ron:docs/grammar.md), read by a small reader of our own instead
-//! of the `ron` crate, for three reasons: it goes on after an error, it keeps the place of every
-//! word, and it speaks Turkish. `tests/intake/fuzz.rs` holds it to what the crate accepts.
+//! The grammar is RON's (ron-rs/ron:docs/grammar.md). A custom parser replaces the `ron` crate in order to
+//! recover from errors, keep every token's span and localize messages. `tests/intake/fuzz.rs` compares it
+//! with the crate.
 
 mod lexer;
 mod parser;

@@ -2,17 +2,16 @@
 
 mod bracketed_values;
 
-use super::lexer::{Kind, Token, tokens};
+use super::lexer::{RonToken, RonTokenKind, tokenize};
 use crate::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::limits;
-use crate::source::{FileId, Place, SourceFile, Span};
-use crate::syntax_tree::{Name, Node, Value};
+use crate::source::{FileId, SourceFile, SourceLocation, Span};
+use crate::syntax_tree::{Identifier, SyntaxNode, Value};
 use crate::texts::Key as _;
 use crate::texts::diagnostics::ron_syntax::{self, RonTokenName as Word};
 use crate::texts::diagnostics::{CodeText, SecondaryLabel, unreadable_files as file_texts};
 
-/// The sign that closes a bracket.
-fn closing(open: char) -> char {
+fn closing_bracket(open: char) -> char {
     match open {
         '(' => ')',
         '[' => ']',
@@ -20,137 +19,151 @@ fn closing(open: char) -> char {
     }
 }
 
-/// Reads a RON text; what is wrong goes to `found`.
+/// Parses RON text and reports its syntax errors.
 ///
 /// Returns `None` when the text holds no value at all.
-pub fn read(file: &SourceFile, id: FileId, found: &mut Diagnostics) -> Option<Node> {
-    let tokens = tokens(file, id, found)?;
-    let mut parser = Parser { tokens, at: 0, id, ids: 0, open: Vec::new(), too_deep: false, found };
-    if parser.peek() == &Kind::End {
-        let place = Place { file: id, ..Place::default() };
-        let empty = Diagnostic::error(&file_texts::FILE_EMPTY, place);
-        parser.found.push(empty.arg("file", file.name.as_str()));
+pub fn read(file: &SourceFile, id: FileId, diagnostics: &mut Diagnostics) -> Option<SyntaxNode> {
+    let tokens = tokenize(file, id, diagnostics)?;
+    let mut parser = RonParser {
+        tokens,
+        position: 0,
+        id,
+        ids: 0,
+        open: Vec::new(),
+        too_deep: false,
+        diagnostics,
+    };
+    if parser.peek() == &RonTokenKind::End {
+        let location = SourceLocation { file: id, ..SourceLocation::default() };
+        let empty = Diagnostic::error(&file_texts::FILE_EMPTY, location);
+        parser.diagnostics.push(empty.arg("file", file.name.as_str()));
         return None;
     }
     let root = parser.value();
-    if parser.peek() != &Kind::End && root.is_some() {
+    if parser.peek() != &RonTokenKind::End && root.is_some() {
         let span = parser.span();
-        let place = Place { file: id, span };
-        let shown: String = file.slice(span).chars().take(40).collect();
-        parser.found.push(Diagnostic::error(&ron_syntax::RON_TRAILING, place).arg("found", shown));
+        let location = SourceLocation { file: id, span };
+        let output: String = file.slice(span).chars().take(40).collect();
+        parser
+            .diagnostics
+            .push(Diagnostic::error(&ron_syntax::RON_TRAILING, location).arg("found", output));
     }
     root.filter(|_| !parser.too_deep)
 }
 
-struct Parser<'d> {
-    tokens: Vec<Token>,
-    at: usize,
+struct RonParser<'d> {
+    tokens: Vec<RonToken>,
+    position: usize,
     id: FileId,
     ids: u32,
     /// The brackets that are open, outermost first.
     open: Vec<char>,
-    /// The reading was given up.
+    /// Whether parsing was aborted at the depth limit.
     too_deep: bool,
-    found: &'d mut Diagnostics,
+    diagnostics: &'d mut Diagnostics,
 }
 
-impl Parser<'_> {
-    fn peek(&self) -> &Kind {
-        self.tokens.get(self.at).map_or(&Kind::End, |token| &token.kind)
+impl RonParser<'_> {
+    fn peek(&self) -> &RonTokenKind {
+        self.tokens.get(self.position).map_or(&RonTokenKind::End, |token| &token.kind)
     }
 
-    fn peek_next(&self) -> &Kind {
-        self.tokens.get(self.at + 1).map_or(&Kind::End, |token| &token.kind)
+    fn peek_next(&self) -> &RonTokenKind {
+        self.tokens.get(self.position + 1).map_or(&RonTokenKind::End, |token| &token.kind)
     }
 
     fn span(&self) -> Span {
         let last = || self.tokens.last().map(|token| token.span);
-        self.tokens.get(self.at).map(|token| token.span).or_else(last).unwrap_or_default()
+        self.tokens.get(self.position).map(|token| token.span).or_else(last).unwrap_or_default()
     }
 
     /// The end of the token before this one.
     fn last_end(&self) -> usize {
-        let before = self.at.checked_sub(1).and_then(|at| self.tokens.get(at));
+        let before = self.position.checked_sub(1).and_then(|at| self.tokens.get(at));
         before.map_or(0, |token| token.span.end)
     }
 
-    /// Was the token before this one reported already? Then a comma may have gone with it.
-    fn after_bad(&self) -> bool {
-        let before = self.at.checked_sub(1).and_then(|at| self.tokens.get(at));
-        before.is_some_and(|token| token.kind == Kind::Bad)
+    /// An invalid token may have consumed a comma.
+    fn follows_invalid_token(&self) -> bool {
+        let before = self.position.checked_sub(1).and_then(|at| self.tokens.get(at));
+        before.is_some_and(|token| token.kind == RonTokenKind::Bad)
     }
 
-    fn next(&mut self) -> (Kind, Span) {
+    fn next(&mut self) -> (RonTokenKind, Span) {
         let token = (self.peek().clone(), self.span());
-        self.at = (self.at + 1).min(self.tokens.len());
+        self.position = (self.position + 1).min(self.tokens.len());
         token
     }
 
     fn report(&mut self, code: &'static CodeText, span: Span) {
-        self.found.push(Diagnostic::error(code, Place { file: self.id, span }));
+        self.diagnostics.push(Diagnostic::error(code, SourceLocation { file: self.id, span }));
     }
 
-    fn node(&mut self, span: Span, value: Value) -> Option<Node> {
+    fn node(&mut self, span: Span, value: Value) -> Option<SyntaxNode> {
         self.ids += 1;
-        Some(Node { id: self.ids, span, value })
+        Some(SyntaxNode { id: self.ids, span, value })
     }
 
-    /// Is this the end of a bracket, the right one or another, or of the text?
+    /// Whether the next token is any closing bracket or the end of input.
     fn at_end(&self) -> bool {
-        matches!(self.peek(), Kind::Close(_) | Kind::End)
+        matches!(self.peek(), RonTokenKind::Close(_) | RonTokenKind::End)
     }
 
-    /// One value; `None` after a slip that is reported.
-    fn value(&mut self) -> Option<Node> {
+    /// Parses a value. Returns `None` after reporting an error.
+    fn value(&mut self) -> Option<SyntaxNode> {
         let (kind, span) = (self.peek().clone(), self.span());
         match kind {
-            Kind::Open('(') => self.bracket(None),
-            Kind::Open('[') => self.list(),
-            Kind::Open(_) => self.map(),
-            Kind::Word(word) => self.word(word, span),
-            Kind::Str(text) => {
+            RonTokenKind::Open('(') => self.tuple_or_struct(None),
+            RonTokenKind::Open('[') => self.list(),
+            RonTokenKind::Open(_) => self.map(),
+            RonTokenKind::Word(word) => self.word(word, span),
+            RonTokenKind::Str(text) => {
                 self.next();
                 self.node(span, Value::Str(text))
             }
-            Kind::Int(number) => {
+            RonTokenKind::Int(number) => {
                 self.next();
                 self.node(span, Value::Int(number))
             }
-            Kind::Float(number) => {
+            RonTokenKind::Float(number) => {
                 self.next();
                 self.node(span, Value::Float(number))
             }
-            Kind::Bad => {
+            RonTokenKind::Bad => {
                 self.next();
                 None
             }
-            Kind::Comma | Kind::Colon | Kind::Close(_) | Kind::End => {
-                self.unexpected(Word::Value);
+            RonTokenKind::Comma
+            | RonTokenKind::Colon
+            | RonTokenKind::Close(_)
+            | RonTokenKind::End => {
+                self.report_unexpected(Word::Value);
                 None
             }
         }
     }
 
-    fn unexpected(&mut self, expected: Word) {
+    fn report_unexpected(&mut self, expected: Word) {
         let found = match self.peek() {
-            Kind::End => Arg::Words(Word::End.pair()),
-            Kind::Comma => Arg::from("`,`"),
-            Kind::Colon => Arg::from("`:`"),
-            Kind::Open(letter) | Kind::Close(letter) => Arg::from(format!("`{letter}`")),
-            Kind::Str(_) => Arg::Words(Word::Text.pair()),
-            Kind::Int(_) | Kind::Float(_) => Arg::Words(Word::Number.pair()),
-            Kind::Word(word) => Arg::from(format!("`{word}`")),
-            Kind::Bad => return,
+            RonTokenKind::End => Arg::Words(Word::End.pair()),
+            RonTokenKind::Comma => Arg::from("`,`"),
+            RonTokenKind::Colon => Arg::from("`:`"),
+            RonTokenKind::Open(ch) | RonTokenKind::Close(ch) => Arg::from(format!("`{ch}`")),
+            RonTokenKind::Str(_) => Arg::Words(Word::Text.pair()),
+            RonTokenKind::Int(_) | RonTokenKind::Float(_) => Arg::Words(Word::Number.pair()),
+            RonTokenKind::Word(word) => Arg::from(format!("`{word}`")),
+            RonTokenKind::Bad => return,
         };
-        let place = Place { file: self.id, span: self.span() };
-        let wrong = Diagnostic::error(&ron_syntax::RON_UNEXPECTED, place);
-        self.found.push(wrong.arg("expected", Arg::Words(expected.pair())).arg("found", found));
+        let location = SourceLocation { file: self.id, span: self.span() };
+        let wrong = Diagnostic::error(&ron_syntax::RON_UNEXPECTED, location);
+        self.diagnostics
+            .push(wrong.arg("expected", Arg::Words(expected.pair())).arg("found", found));
     }
 
-    fn word(&mut self, word: String, span: Span) -> Option<Node> {
+    fn word(&mut self, word: String, span: Span) -> Option<SyntaxNode> {
         self.next();
-        if *self.peek() == Kind::Open('(') {
-            return self.bracket(Some(Name { text: word, span }));
+        if *self.peek() == RonTokenKind::Open('(') {
+            return self.tuple_or_struct(Some(Identifier { text: word, span }));
         }
         let value = match word.as_str() {
             "true" => Value::Bool(true),
@@ -163,13 +176,13 @@ impl Parser<'_> {
     /// Enters a bracket; `None` when it is too deep.
     fn enter(&mut self) -> Option<Span> {
         let (kind, open) = self.next();
-        if let Kind::Open(letter) = kind {
-            self.open.push(closing(letter));
+        if let RonTokenKind::Open(ch) = kind {
+            self.open.push(closing_bracket(ch));
         }
         if self.open.len() > limits::DEPTH {
             self.report(&ron_syntax::RON_TOO_DEEP, open);
             self.too_deep = true;
-            self.at = self.tokens.len();
+            self.position = self.tokens.len();
             return None;
         }
         Some(open)
@@ -178,30 +191,34 @@ impl Parser<'_> {
     /// Steps to the next item: over a comma, or to the end of the bracket.
     ///
     /// Returns `false` when the bracket is closed (or will never be).
-    fn more(&mut self, open: Span, close: char) -> bool {
+    fn advance_to_next_item(&mut self, open: Span, close: char) -> bool {
         match self.peek().clone() {
-            Kind::Comma => {
+            RonTokenKind::Comma => {
                 self.next();
                 true
             }
-            Kind::Close(letter) if letter == close => true,
-            Kind::Close(_) | Kind::End => {
-                self.closed(open, close);
+            RonTokenKind::Close(ch) if ch == close => true,
+            RonTokenKind::Close(_) | RonTokenKind::End => {
+                self.close_bracket(open, close);
                 false
             }
-            Kind::Bad => {
-                // A foreign sign such as `;`, reported already, parts two items as well as a comma.
+            RonTokenKind::Bad => {
+                // Treat an already reported character, such as `;`, as a separator.
                 self.next();
                 true
             }
-            Kind::Colon => {
-                self.unexpected(Word::CommaOrBracket);
+            RonTokenKind::Colon => {
+                self.report_unexpected(Word::CommaOrBracket);
                 self.skip();
                 true
             }
-            Kind::Open(_) | Kind::Str(_) | Kind::Int(_) | Kind::Float(_) | Kind::Word(_) => {
+            RonTokenKind::Open(_)
+            | RonTokenKind::Str(_)
+            | RonTokenKind::Int(_)
+            | RonTokenKind::Float(_)
+            | RonTokenKind::Word(_) => {
                 let end = self.last_end();
-                if !self.after_bad() {
+                if !self.follows_invalid_token() {
                     self.report(&ron_syntax::RON_COMMA, Span::new(end, end));
                 }
                 true
@@ -209,33 +226,33 @@ impl Parser<'_> {
         }
     }
 
-    /// Takes the closing bracket, or says that it is the wrong one or none.
-    fn closed(&mut self, open: Span, close: char) {
+    /// Consumes the closing bracket, or reports that it is wrong or missing.
+    fn close_bracket(&mut self, open: Span, close: char) {
         self.open.pop();
         let kind = self.peek().clone();
-        if kind == Kind::Close(close) {
+        if kind == RonTokenKind::Close(close) {
             self.next();
             return;
         }
-        let opened = Place { file: self.id, span: open };
-        // A sign that closes an outer bracket is left to it: then this one is unclosed.
-        let stray = |letter: &char| !self.open.contains(letter);
-        if let Kind::Close(letter) = kind
-            && stray(&letter)
+        let opened = SourceLocation { file: self.id, span: open };
+        // If the token closes an outer bracket, leave it and report this one as unclosed.
+        let stray = |ch: &char| !self.open.contains(ch);
+        if let RonTokenKind::Close(ch) = kind
+            && stray(&ch)
         {
-            let place = Place { file: self.id, span: self.span() };
-            let wrong = Diagnostic::error(&ron_syntax::RON_MISMATCH, place)
+            let location = SourceLocation { file: self.id, span: self.span() };
+            let wrong = Diagnostic::error(&ron_syntax::RON_MISMATCH, location)
                 .arg("expected", close.to_string())
-                .arg("found", letter.to_string())
+                .arg("found", ch.to_string())
                 .also(opened, SecondaryLabel::OpenedHere);
-            self.found.push(wrong);
+            self.diagnostics.push(wrong);
             self.next();
             return;
         }
-        if self.tokens.len() > self.at {
+        if self.tokens.len() > self.position {
             let unclosed = Diagnostic::error(&ron_syntax::RON_UNCLOSED, opened)
                 .arg("expected", close.to_string());
-            self.found.push(unclosed);
+            self.diagnostics.push(unclosed);
         }
     }
 
@@ -244,13 +261,16 @@ impl Parser<'_> {
         let mut depth = 0usize;
         loop {
             match self.peek() {
-                Kind::End => return,
-                Kind::Comma if depth == 0 => return,
-                Kind::Close(_) if depth == 0 => return,
-                Kind::Open(_) => depth += 1,
-                Kind::Close(_) => depth -= 1,
-                Kind::Comma | Kind::Colon | Kind::Str(_) | Kind::Int(_) => {}
-                Kind::Float(_) | Kind::Word(_) | Kind::Bad => {}
+                RonTokenKind::End => return,
+                RonTokenKind::Comma if depth == 0 => return,
+                RonTokenKind::Close(_) if depth == 0 => return,
+                RonTokenKind::Open(_) => depth += 1,
+                RonTokenKind::Close(_) => depth -= 1,
+                RonTokenKind::Comma
+                | RonTokenKind::Colon
+                | RonTokenKind::Str(_)
+                | RonTokenKind::Int(_) => {}
+                RonTokenKind::Float(_) | RonTokenKind::Word(_) | RonTokenKind::Bad => {}
             }
             self.next();
         }
@@ -261,16 +281,16 @@ impl Parser<'_> {
 mod tests {
     use super::*;
     use crate::render_diagnostics::all_to_text;
-    use crate::source::Files;
+    use crate::source::SourceFiles;
     use crate::texts::Lang;
 
-    fn parse(text: &str) -> (Option<Node>, String) {
-        let mut files = Files::new();
+    fn parse(text: &str) -> (Option<SyntaxNode>, String) {
+        let mut files = SourceFiles::new();
         let id = files.add("a.ron", text);
-        let mut found = Diagnostics::new();
+        let mut diagnostics = Diagnostics::new();
         let file = files.get(id).cloned();
-        let root = file.and_then(|file| read(&file, id, &mut found));
-        (root, all_to_text(&found.into_sorted(), &files, Lang::En))
+        let root = file.and_then(|file| read(&file, id, &mut diagnostics));
+        (root, all_to_text(&diagnostics.into_sorted(), &files, Lang::En))
     }
 
     #[test]
@@ -285,11 +305,11 @@ mod tests {
                 call: ready("deployment/web", 3), named: crash(node: "n1"),
                 unit: (), tuple: (1, "x"), map: {"k": 1, k2: 2},
             )"##;
-        let (root, shown) = parse(text);
-        assert_eq!(shown, "");
+        let (root, output) = parse(text);
+        assert_eq!(output, "");
         let root = root.unwrap();
-        assert_eq!(root.get("title").and_then(Node::text), Some("ağ \"x\" ğ\n"));
-        assert_eq!(root.get("raw").and_then(Node::text), Some("a \"quoted\" b"));
+        assert_eq!(root.get("title").and_then(SyntaxNode::text), Some("ağ \"x\" ğ\n"));
+        assert_eq!(root.get("raw").and_then(SyntaxNode::text), Some("a \"quoted\" b"));
         let numbers = root.get("numbers").unwrap().items();
         assert_eq!(numbers[2].int(), Some(31));
         assert_eq!(numbers[5].value, Value::Float(-2500.0));
@@ -300,7 +320,7 @@ mod tests {
     }
 
     #[test]
-    fn slips_are_told_and_the_reading_goes_on() {
+    fn syntax_errors_are_reported_and_parsing_continues() {
         let rows = [
             ("(a: 1 b: 2)", "P0152"),
             ("(a: [1, 2)", "P0151"),
@@ -321,17 +341,17 @@ mod tests {
             ("(a: ,)", "P0150"),
         ];
         for (text, code) in rows {
-            let (_, shown) = parse(text);
-            assert!(shown.contains(code), "{text}: {shown}");
+            let (_, output) = parse(text);
+            assert!(output.contains(code), "{text}: {output}");
         }
-        let (root, shown) = parse("(a: , b: 'xx', c = 1, d: [1 2], e: 7)");
-        let codes: Vec<&str> = shown.matches("error[P").collect();
-        assert_eq!(codes.len(), 4, "{shown}");
-        assert_eq!(root.unwrap().get("e").and_then(Node::int), Some(7));
+        let (root, output) = parse("(a: , b: 'xx', c = 1, d: [1 2], e: 7)");
+        let codes: Vec<&str> = output.matches("error[P").collect();
+        assert_eq!(codes.len(), 4, "{output}");
+        assert_eq!(root.unwrap().get("e").and_then(SyntaxNode::int), Some(7));
     }
 
     #[test]
-    fn a_well_is_refused() {
+    fn deep_nesting_and_empty_input_are_rejected() {
         assert!(parse(&"(".repeat(9000)).1.contains("P0163"));
         assert!(parse(&"[".repeat(9000)).1.contains("P0163"));
         assert!(parse("").1.contains("P0004"));

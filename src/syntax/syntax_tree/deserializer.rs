@@ -1,122 +1,132 @@
 //! A serde deserializer over the syntax tree that recovers from errors and reports all of them in
 //! one call.
 //!
-//! Serde stops at the first error. Here an error is written down with its place, the node is
-//! marked as *spoiled*, and the text is read again with spoiled nodes left out, until nothing new
-//! is found. Unknown fields are caught on the way: serde's derive and the types of manifests
-//! both hand over the list of fields that they know.
+//! Serde stops at the first error. This deserializer records the error with its location, marks the node as
+//! invalid, and retries without the invalid nodes until no new error appears. Unknown fields are detected
+//! from the field lists that serde's derive and the manifest types provide.
 //!
-//! Invariant: each round spoils at least one more node, so the rounds end.
+//! Invariant: each pass invalidates at least one more node, so the loop terminates.
 
 use std::marker::PhantomData;
 
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Visitor};
 
-use super::deserializer_access::{Entries, EnumReader, Items, SpannedItems};
-pub use super::deserializer_context::{Cx, Rules};
-pub(super) use super::deserializer_errors::Stop;
-use super::deserializer_errors::{format_code, is_quantity, tell, wrong_count, wrong_type};
+use super::deserializer_access::{EnumReader, MapReader, SeqReader, SpannedItems};
+pub use super::deserializer_context::{DeserializeContext, StructValidator};
+pub(super) use super::deserializer_errors::DeserializeError;
+use super::deserializer_errors::{
+    arity_error, error_code_for_format, is_quantity, report_error, report_type_mismatch,
+};
 use super::spanned::SPANNED;
-use super::value_path::Path;
-use super::{Entry, Node, Value};
+use super::value_path::ValuePath;
+use super::{MapEntry, SyntaxNode, Value};
 use crate::diagnostic::{Arg, Diagnostic};
 use crate::limits;
 use crate::texts::diagnostics::api_validation;
 use crate::texts::diagnostics::ron_syntax;
 use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 
-/// Reads a value of type `T` out of `node`, writing every error into `cx`.
+#[doc(hidden)]
+pub use crate::aliases::syntax_tree_deserializer::*;
+
+/// Deserializes `node` into a `T`, recording every error in `cx`.
 ///
-/// `root` is the word that messages use for the whole (`Deployment`, `scenario`).
-/// Returns `None` when something without which there is no `T` was wrong; `Some` may be incomplete
-/// when `cx` holds errors.
-pub fn read<T: DeserializeOwned>(node: &Node, root: &str, cx: &mut Cx<'_>) -> Option<T> {
-    read_as(PhantomData::<T>, (node, root), cx)
+/// `root` names the document in messages (`Deployment`, `scenario`). Returns `None` if a required value is
+/// invalid. The result may be incomplete if `cx` has errors.
+pub fn read<T: DeserializeOwned>(
+    node: &SyntaxNode,
+    root: &str,
+    cx: &mut DeserializeContext<'_>,
+) -> Option<T> {
+    read_with_seed(PhantomData::<T>, (node, root), cx)
 }
 
-/// The same for whatever `seed` makes of a value.
 #[doc(hidden)]
-pub fn read_as<'n, S: DeserializeSeed<'n> + Copy>(
+pub fn read_with_seed<'n, S: DeserializeSeed<'n> + Copy>(
     seed: S,
-    (node, root): (&'n Node, &str),
-    cx: &mut Cx<'_>,
+    (node, root): (&'n SyntaxNode, &str),
+    cx: &mut DeserializeContext<'_>,
 ) -> Option<S::Value> {
     for _ in 0..limits::DOCUMENT_ERRORS {
-        let before = cx.spoiled.len();
-        let path = Path::Root(root);
-        let reader = Reader { node, path: &path, format: None, args: false, cx: &mut *cx };
+        let before = cx.invalid.len();
+        let path = ValuePath::Root(root);
+        let reader =
+            NodeDeserializer { node, path: &path, format: None, args: false, cx: &mut *cx };
         if let Ok(value) = seed.deserialize(reader) {
             return Some(value);
         }
-        if cx.spoiled.len() == before || cx.is_spoiled(node) {
+        if cx.invalid.len() == before || cx.is_spoiled(node) {
             return None;
         }
     }
     None
 }
 
-/// A value by name whose field was given in order before: `crash(node("n1"), target: …)`.
-fn twice<'n>(entries: &'n [Entry], in_order: &[&str]) -> Option<&'n Entry> {
-    entries.iter().find(|entry| in_order.contains(&entry.key.as_str()))
+/// Finds a named argument that was already passed positionally: `crash(node("n1"), target: …)`.
+fn find_duplicate_field<'n>(entries: &'n [MapEntry], positional: &[&str]) -> Option<&'n MapEntry> {
+    entries.iter().find(|entry| positional.contains(&entry.key.as_str()))
 }
 
-/// One node on its way into a value.
-pub(super) struct Reader<'n, 'p, 't> {
-    pub(super) node: &'n Node,
-    pub(super) path: &'p Path<'p>,
-    /// The name of the newtype around a scalar (`Quantity`, `Duration`): it decides the message.
+pub(super) struct NodeDeserializer<'n, 'p, 't> {
+    pub(super) node: &'n SyntaxNode,
+    pub(super) path: &'p ValuePath<'p>,
+    /// The name of the newtype around a scalar (`Quantity`, `Duration`), which selects the error message.
     pub(super) format: Option<&'static str>,
-    /// The node is the bracket behind the name of an enum variant.
+    /// Whether the node is the argument list of an enum variant.
     pub(super) args: bool,
-    pub(super) cx: &'p mut Cx<'t>,
+    pub(super) cx: &'p mut DeserializeContext<'t>,
 }
 
-impl<'n, 'p, 't> Reader<'n, 'p, 't> {
-    /// Inside the bracket of a variant, a single value stands for itself.
-    fn unwrapped(mut self) -> Result<Reader<'n, 'p, 't>, Stop> {
+impl<'n, 'p, 't> NodeDeserializer<'n, 'p, 't> {
+    /// Replaces a variant's argument list with its only argument.
+    fn unwrap_single_arg(mut self) -> Result<NodeDeserializer<'n, 'p, 't>, DeserializeError> {
         if !self.args {
             return Ok(self);
         }
         let items = self.node.items();
-        if let [only] = items {
-            if self.cx.is_spoiled(only) {
+        if let [inner] = items {
+            if self.cx.is_spoiled(inner) {
                 self.cx.spoil(self.node);
-                return Err(Stop::Told);
+                return Err(DeserializeError::Reported);
             }
-            self.node = only;
+            self.node = inner;
             self.args = false;
             return Ok(self);
         }
         if matches!(self.node.value, Value::Tuple(..) | Value::Word(_)) {
-            let found = wrong_count(self.cx, self.path, self.node.span, (1, items.len()));
-            return Err(self.cx.refuse(self.node, found));
+            let error = arity_error(self.cx, self.path, self.node.span, (1, items.len()));
+            return Err(self.cx.reject(self.node, error));
         }
         Ok(self)
     }
 
-    /// Gives the value to a visitor; its refusal becomes a finding at this node.
-    fn scalar<T>(self, give: impl FnOnce() -> Result<T, Stop>) -> Result<T, Stop> {
-        let Reader { node, path, format, cx, .. } = self;
-        give().map_err(|stop| tell(cx, (node, path), format, stop))
+    /// Calls the visitor and reports its error as a diagnostic at this node.
+    fn visit_scalar<T>(
+        self,
+        visit: impl FnOnce() -> Result<T, DeserializeError>,
+    ) -> Result<T, DeserializeError> {
+        let NodeDeserializer { node, path, format, cx, .. } = self;
+        visit().map_err(|error| report_error(cx, (node, path), format, error))
     }
 
-    /// The node that holds the fields of a struct, after every check that does not ask for its type:
-    /// this function exists once, the one that calls it once for every type.
-    fn structure(
+    /// Runs the type-independent checks on a struct and returns the node with its fields. Kept separate from
+    /// the generic caller so that it is compiled only once.
+    fn validate_struct(
         self,
         name: &'static str,
         fields: &'static [&'static str],
-    ) -> Result<Reader<'n, 'p, 't>, Stop> {
+    ) -> Result<NodeDeserializer<'n, 'p, 't>, DeserializeError> {
         let mut reader = self;
-        // RON's own form of a variant that holds a struct has doubled brackets: `crash((target: …))`.
-        let doubled =
-            |items: &[Node]| matches!(items, [Node { value: Value::Fields(None, _), .. }]);
+        // Standard RON uses double parentheses for a variant that wraps a struct: `crash((target: …))`.
+        let doubled = |items: &[SyntaxNode]| {
+            matches!(items, [SyntaxNode { value: Value::Fields(None, _), .. }])
+        };
         if reader.args && doubled(reader.node.items()) {
-            reader = reader.unwrapped()?;
+            reader = reader.unwrap_single_arg()?;
         }
-        let Reader { node, path, format, args, cx } = reader;
+        let NodeDeserializer { node, path, format, args, cx } = reader;
         let count = node.items().len();
-        let fits = match &node.value {
+        let is_struct = match &node.value {
             Value::Map(_) => cx.yaml,
             Value::Fields(..) => true,
             Value::Tuple(..) => args || count == 0,
@@ -128,97 +138,97 @@ impl<'n, 'p, 't> Reader<'n, 'p, 't> {
             | Value::Str(_)
             | Value::Seq(_) => false,
         };
-        if !fits {
-            return Err(wrong_type(cx, (node, path), Arg::from(ValueTypeName::Object)));
+        if !is_struct {
+            return Err(report_type_mismatch(cx, (node, path), Arg::from(ValueTypeName::Object)));
         }
-        let in_order = node.entries().iter().take_while(|entry| entry.key.is_empty()).count();
-        if count.max(in_order) > fields.len() {
-            let found = wrong_count(cx, path, node.span, (fields.len(), count.max(in_order)));
-            return Err(cx.refuse(node, found));
+        let positional = node.entries().iter().take_while(|entry| entry.key.is_empty()).count();
+        if count.max(positional) > fields.len() {
+            let error = arity_error(cx, path, node.span, (fields.len(), count.max(positional)));
+            return Err(cx.reject(node, error));
         }
-        if let Some(twice) = twice(node.entries(), &fields[..in_order]) {
-            let again = Diagnostic::error(&ron_syntax::RON_DUPLICATE, cx.place(twice.key_span));
-            return Err(cx.refuse(&twice.value, again.arg("key", twice.key.as_str())));
+        if let Some(duplicate) = find_duplicate_field(node.entries(), &fields[..positional]) {
+            let error = Diagnostic::error(&ron_syntax::RON_DUPLICATE, cx.place(duplicate.key_span));
+            return Err(cx.reject(&duplicate.value, error.arg("key", duplicate.key.as_str())));
         }
         if let Some(rules) = cx.rules {
             rules(name, node, path, &mut *cx);
         }
-        Ok(Reader { node, path, format, args, cx })
+        Ok(NodeDeserializer { node, path, format, args, cx })
     }
 
-    fn wrong(self, expected: ValueTypeName) -> Stop {
-        wrong_type(self.cx, (self.node, self.path), Arg::from(expected))
+    fn type_mismatch(self, expected: ValueTypeName) -> DeserializeError {
+        report_type_mismatch(self.cx, (self.node, self.path), Arg::from(expected))
     }
 
     fn integer<V: Visitor<'n>>(
         self,
         visitor: V,
         (min, max): (i128, i128),
-    ) -> Result<V::Value, Stop> {
-        let Reader { node, path, format, cx, .. } = self.unwrapped()?;
+    ) -> Result<V::Value, DeserializeError> {
+        let NodeDeserializer { node, path, format, cx, .. } = self.unwrap_single_arg()?;
         let Value::Int(number) = node.value else {
-            return Err(wrong_type(cx, (node, path), Arg::from(ValueTypeName::Integer)));
+            return Err(report_type_mismatch(cx, (node, path), Arg::from(ValueTypeName::Integer)));
         };
         if number < min || number > max {
-            let found = Diagnostic::error(&schema_mismatch::OUT_OF_RANGE, cx.place(node.span))
+            let error = Diagnostic::error(&schema_mismatch::OUT_OF_RANGE, cx.place(node.span))
                 .arg("path", path.to_string())
                 .arg("min", min.to_string())
                 .arg("max", max.to_string())
                 .arg("found", number.to_string());
-            return Err(cx.refuse(node, found));
+            return Err(cx.reject(node, error));
         }
         let result = match (i64::try_from(number), u64::try_from(number)) {
-            (Ok(small), _) => visitor.visit_i64(small),
-            (_, Ok(large)) => visitor.visit_u64(large),
-            _ => Err(Stop::Other(number.to_string())),
+            (Ok(signed), _) => visitor.visit_i64(signed),
+            (_, Ok(unsigned)) => visitor.visit_u64(unsigned),
+            _ => Err(DeserializeError::Other(number.to_string())),
         };
-        result.map_err(|stop| tell(cx, (node, path), format, stop))
+        result.map_err(|error| report_error(cx, (node, path), format, error))
     }
 }
 
 macro_rules! integers {
     ($($method:ident: $type:ty),+ $(,)?) => {
         $(
-            fn $method<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
+            fn $method<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
                 self.integer(visitor, (<$type>::MIN.into(), <$type>::MAX.into()))
             }
         )+
     };
 }
 
-impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
-    type Error = Stop;
+impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
+    type Error = DeserializeError;
 
     integers! {
         deserialize_i8: i8, deserialize_i16: i16, deserialize_i32: i32, deserialize_i64: i64,
         deserialize_u8: u8, deserialize_u16: u16, deserialize_u32: u32, deserialize_u64: u64,
     }
 
-    fn deserialize_any<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
-        let reader = self.unwrapped()?;
+    fn deserialize_any<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
+        let reader = self.unwrap_single_arg()?;
         match &reader.node.value {
             Value::Map(_) | Value::Fields(None, _) => reader.deserialize_map(visitor),
             Value::Seq(_) | Value::Tuple(None, _) => reader.deserialize_seq(visitor),
             Value::Word(_) | Value::Tuple(Some(_), _) | Value::Fields(Some(_), _) => {
                 reader.deserialize_enum("", &[], visitor)
             }
-            Value::Null => reader.scalar(|| visitor.visit_unit()),
-            Value::Bool(value) => reader.scalar(|| visitor.visit_bool(*value)),
+            Value::Null => reader.visit_scalar(|| visitor.visit_unit()),
+            Value::Bool(value) => reader.visit_scalar(|| visitor.visit_bool(*value)),
             Value::Int(_) => reader.integer(visitor, (i64::MIN.into(), i64::MAX.into())),
-            Value::Float(number) => reader.scalar(|| visitor.visit_f64(*number)),
-            Value::Str(text) => reader.scalar(|| visitor.visit_str(text)),
+            Value::Float(number) => reader.visit_scalar(|| visitor.visit_f64(*number)),
+            Value::Str(text) => reader.visit_scalar(|| visitor.visit_str(text)),
         }
     }
 
-    fn deserialize_bool<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
-        let reader = self.unwrapped()?;
+    fn deserialize_bool<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
+        let reader = self.unwrap_single_arg()?;
         let Value::Bool(value) = reader.node.value else {
-            return Err(reader.wrong(ValueTypeName::Boolean));
+            return Err(reader.type_mismatch(ValueTypeName::Boolean));
         };
-        reader.scalar(|| visitor.visit_bool(value))
+        reader.visit_scalar(|| visitor.visit_bool(value))
     }
 
-    fn deserialize_f32<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
+    fn deserialize_f32<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         self.deserialize_f64(visitor)
     }
 
@@ -226,42 +236,48 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
         clippy::cast_precision_loss,
         reason = "a whole number written where a fraction is asked for"
     )]
-    fn deserialize_f64<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
-        let reader = self.unwrapped()?;
+    fn deserialize_f64<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
+        let reader = self.unwrap_single_arg()?;
         if let Value::Float(number) = reader.node.value {
-            return reader.scalar(|| visitor.visit_f64(number));
+            return reader.visit_scalar(|| visitor.visit_f64(number));
         }
         let Value::Int(number) = reader.node.value else {
-            return Err(reader.wrong(ValueTypeName::Number));
+            return Err(reader.type_mismatch(ValueTypeName::Number));
         };
-        reader.scalar(|| visitor.visit_f64(number as f64))
+        reader.visit_scalar(|| visitor.visit_f64(number as f64))
     }
 
-    fn deserialize_char<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
+    fn deserialize_char<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         self.deserialize_str(visitor)
     }
 
-    fn deserialize_str<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
-        let reader = self.unwrapped()?;
+    fn deserialize_str<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
+        let reader = self.unwrap_single_arg()?;
         let Value::Str(text) = &reader.node.value else {
-            return Err(reader.wrong(ValueTypeName::Text));
+            return Err(reader.type_mismatch(ValueTypeName::Text));
         };
-        reader.scalar(|| visitor.visit_str(text))
+        reader.visit_scalar(|| visitor.visit_str(text))
     }
 
-    fn deserialize_string<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
+    fn deserialize_string<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         self.deserialize_str(visitor)
     }
 
-    fn deserialize_bytes<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
+    fn deserialize_bytes<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         self.deserialize_str(visitor)
     }
 
-    fn deserialize_byte_buf<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
+    fn deserialize_byte_buf<V: Visitor<'n>>(
+        self,
+        visitor: V,
+    ) -> Result<V::Value, DeserializeError> {
         self.deserialize_str(visitor)
     }
 
-    fn deserialize_option<V: Visitor<'n>>(mut self, visitor: V) -> Result<V::Value, Stop> {
+    fn deserialize_option<V: Visitor<'n>>(
+        mut self,
+        visitor: V,
+    ) -> Result<V::Value, DeserializeError> {
         if matches!(&self.node.value, Value::Word(word) if word == "None")
             || self.node.value == Value::Null
         {
@@ -269,28 +285,28 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
         }
         if let Value::Tuple(Some(name), items) = &self.node.value
             && name.text == "Some"
-            && let [only] = items.as_slice()
-            && !self.cx.is_spoiled(only)
+            && let [inner] = items.as_slice()
+            && !self.cx.is_spoiled(inner)
         {
-            self.node = only;
+            self.node = inner;
         }
         visitor.visit_some(self)
     }
 
-    fn deserialize_unit<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
+    fn deserialize_unit<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         let empty =
             self.node.items().is_empty() && matches!(self.node.value, Value::Tuple(None, _));
         if empty || self.node.value == Value::Null {
             return visitor.visit_unit();
         }
-        Err(self.wrong(ValueTypeName::Nothing))
+        Err(self.type_mismatch(ValueTypeName::Nothing))
     }
 
     fn deserialize_unit_struct<V: Visitor<'n>>(
         self,
         _: &'static str,
         visitor: V,
-    ) -> Result<V::Value, Stop> {
+    ) -> Result<V::Value, DeserializeError> {
         self.deserialize_unit(visitor)
     }
 
@@ -298,58 +314,58 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
         self,
         name: &'static str,
         visitor: V,
-    ) -> Result<V::Value, Stop> {
+    ) -> Result<V::Value, DeserializeError> {
         if name == SPANNED {
             let single = self.node.items().len() == 1;
-            let reader = if single { self.unwrapped()? } else { self };
+            let reader = if single { self.unwrap_single_arg()? } else { self };
             return visitor.visit_seq(SpannedItems::new(reader));
         }
         let mut reader = self;
-        if format_code(name).is_some() {
-            reader = reader.unwrapped()?;
+        if error_code_for_format(name).is_some() {
+            reader = reader.unwrap_single_arg()?;
             reader.format = Some(name);
         }
         let text = reader.node.text().filter(|text| name == "Quantity" && !is_quantity(text));
         if let Some(text) = text {
-            let found =
+            let error =
                 Diagnostic::error(&api_validation::BAD_QUANTITY, reader.cx.place(reader.node.span))
                     .arg("path", reader.path.to_string())
                     .arg("found", text);
-            return Err(reader.cx.refuse(reader.node, found));
+            return Err(reader.cx.reject(reader.node, error));
         }
         visitor.visit_newtype_struct(reader)
     }
 
-    fn deserialize_seq<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
-        let reader = self.unwrapped()?;
+    fn deserialize_seq<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
+        let reader = self.unwrap_single_arg()?;
         if !matches!(reader.node.value, Value::Seq(_) | Value::Tuple(None, _)) {
-            return Err(reader.wrong(ValueTypeName::List));
+            return Err(reader.type_mismatch(ValueTypeName::List));
         }
-        let Reader { node, path, format, cx, .. } = reader;
-        let result = visitor.visit_seq(Items::new((node, path), &mut *cx));
-        result.map_err(|stop| tell(cx, (node, path), format, stop))
+        let NodeDeserializer { node, path, format, cx, .. } = reader;
+        let result = visitor.visit_seq(SeqReader::new((node, path), &mut *cx));
+        result.map_err(|error| report_error(cx, (node, path), format, error))
     }
 
     fn deserialize_tuple<V: Visitor<'n>>(
         mut self,
         len: usize,
         visitor: V,
-    ) -> Result<V::Value, Stop> {
+    ) -> Result<V::Value, DeserializeError> {
         let nested = self.args && len != 1 && self.node.items().len() == 1;
         if nested {
-            self = self.unwrapped()?;
+            self = self.unwrap_single_arg()?;
         }
         if !matches!(self.node.value, Value::Tuple(None, _)) && !self.args {
-            return Err(self.wrong(ValueTypeName::Tuple));
+            return Err(self.type_mismatch(ValueTypeName::Tuple));
         }
-        let Reader { node, path, format, cx, .. } = self;
+        let NodeDeserializer { node, path, format, cx, .. } = self;
         let count = node.items().len();
         if count != len {
-            let found = wrong_count(cx, path, node.span, (len, count));
-            return Err(cx.refuse(node, found));
+            let error = arity_error(cx, path, node.span, (len, count));
+            return Err(cx.reject(node, error));
         }
-        let result = visitor.visit_seq(Items::new((node, path), &mut *cx));
-        result.map_err(|stop| tell(cx, (node, path), format, stop))
+        let result = visitor.visit_seq(SeqReader::new((node, path), &mut *cx));
+        result.map_err(|error| report_error(cx, (node, path), format, error))
     }
 
     fn deserialize_tuple_struct<V: Visitor<'n>>(
@@ -357,18 +373,18 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
         _: &'static str,
         len: usize,
         visitor: V,
-    ) -> Result<V::Value, Stop> {
+    ) -> Result<V::Value, DeserializeError> {
         self.deserialize_tuple(len, visitor)
     }
 
-    fn deserialize_map<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
-        let reader = self.unwrapped()?;
+    fn deserialize_map<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
+        let reader = self.unwrap_single_arg()?;
         if !matches!(reader.node.value, Value::Map(_)) {
-            return Err(reader.wrong(ValueTypeName::Map));
+            return Err(reader.type_mismatch(ValueTypeName::Map));
         }
-        let Reader { node, path, format, cx, .. } = reader;
-        let result = visitor.visit_map(Entries::new((node, path), &mut *cx, None));
-        result.map_err(|stop| tell(cx, (node, path), format, stop))
+        let NodeDeserializer { node, path, format, cx, .. } = reader;
+        let result = visitor.visit_map(MapReader::new((node, path), &mut *cx, None));
+        result.map_err(|error| report_error(cx, (node, path), format, error))
     }
 
     fn deserialize_struct<V: Visitor<'n>>(
@@ -376,10 +392,10 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
         name: &'static str,
         fields: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Stop> {
-        let Reader { node, path, format, cx, .. } = self.structure(name, fields)?;
-        let result = visitor.visit_map(Entries::new((node, path), &mut *cx, Some(fields)));
-        result.map_err(|stop| tell(cx, (node, path), format, stop))
+    ) -> Result<V::Value, DeserializeError> {
+        let NodeDeserializer { node, path, format, cx, .. } = self.validate_struct(name, fields)?;
+        let result = visitor.visit_map(MapReader::new((node, path), &mut *cx, Some(fields)));
+        result.map_err(|error| report_error(cx, (node, path), format, error))
     }
 
     fn deserialize_enum<V: Visitor<'n>>(
@@ -387,29 +403,35 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
         _: &'static str,
         variants: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Stop> {
-        let reader = self.unwrapped()?;
+    ) -> Result<V::Value, DeserializeError> {
+        let reader = self.unwrap_single_arg()?;
         let (node, path) = (reader.node, reader.path);
         if reader.args {
-            // `not(of: "x")`: fields where one value of the same kind belongs. The bracket itself is
-            // no such value, or it would be read for ever.
-            let found = wrong_count(reader.cx, path, node.span, (1, 0));
-            return Err(reader.cx.refuse(node, found));
+            // `not(of: "x")` has named fields where a nested enum value is expected. Treating the argument
+            // list as that value would recurse forever.
+            let error = arity_error(reader.cx, path, node.span, (1, 0));
+            return Err(reader.cx.reject(node, error));
         }
         if !EnumReader::is_variant(node) {
-            return Err(reader.wrong(ValueTypeName::Word));
+            return Err(reader.type_mismatch(ValueTypeName::Word));
         }
         let format = reader.format;
         let cx = reader.cx;
         let access = EnumReader::new((node, path), &mut *cx, variants)?;
-        visitor.visit_enum(access).map_err(|stop| tell(cx, (node, path), format, stop))
+        visitor.visit_enum(access).map_err(|error| report_error(cx, (node, path), format, error))
     }
 
-    fn deserialize_identifier<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
+    fn deserialize_identifier<V: Visitor<'n>>(
+        self,
+        visitor: V,
+    ) -> Result<V::Value, DeserializeError> {
         self.deserialize_str(visitor)
     }
 
-    fn deserialize_ignored_any<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
+    fn deserialize_ignored_any<V: Visitor<'n>>(
+        self,
+        visitor: V,
+    ) -> Result<V::Value, DeserializeError> {
         visitor.visit_unit()
     }
 }

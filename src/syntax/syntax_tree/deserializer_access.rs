@@ -2,85 +2,92 @@
 
 use serde::de::{self, DeserializeSeed, IntoDeserializer as _, Visitor};
 
-use super::deserializer::{Cx, Reader, Stop};
+use super::deserializer::{DeserializeContext, DeserializeError, NodeDeserializer};
 use super::spanned::SPANNED;
-use super::value_path::Path;
-use super::{Entry, Name, Node, Value};
+use super::value_path::ValuePath;
+use super::{Identifier, MapEntry, SyntaxNode, Value};
 use crate::diagnostic::Diagnostic;
 use crate::did_you_mean::nearest;
 use crate::source::Span;
 use crate::texts::diagnostics::schema_mismatch;
 
-/// A node and the way to it.
-pub(super) type At<'n, 'p> = (&'n Node, &'p Path<'p>);
-/// The fields or variants that a type knows.
-pub(super) type Known = &'static [&'static str];
+pub(super) type NodeWithPath<'n, 'p> = (&'n SyntaxNode, &'p ValuePath<'p>);
+/// The field or variant names of a type.
+pub(super) type KnownNames = &'static [&'static str];
 
-/// The items of a list; spoiled ones are passed over.
-pub(super) struct Items<'n, 'p, 't> {
-    items: std::iter::Enumerate<std::slice::Iter<'n, Node>>,
-    path: &'p Path<'p>,
-    cx: &'p mut Cx<'t>,
+/// Iterates over the items of a list, skipping invalid ones.
+pub(super) struct SeqReader<'n, 'p, 't> {
+    items: std::iter::Enumerate<std::slice::Iter<'n, SyntaxNode>>,
+    path: &'p ValuePath<'p>,
+    cx: &'p mut DeserializeContext<'t>,
 }
 
-impl<'n, 'p, 't> Items<'n, 'p, 't> {
-    pub(super) fn new((node, path): At<'n, 'p>, cx: &'p mut Cx<'t>) -> Items<'n, 'p, 't> {
-        Items { items: node.items().iter().enumerate(), path, cx }
+impl<'n, 'p, 't> SeqReader<'n, 'p, 't> {
+    pub(super) fn new(
+        (node, path): NodeWithPath<'n, 'p>,
+        cx: &'p mut DeserializeContext<'t>,
+    ) -> SeqReader<'n, 'p, 't> {
+        SeqReader { items: node.items().iter().enumerate(), path, cx }
     }
 }
 
-impl<'n> de::SeqAccess<'n> for Items<'n, '_, '_> {
-    type Error = Stop;
+impl<'n> de::SeqAccess<'n> for SeqReader<'n, '_, '_> {
+    type Error = DeserializeError;
 
     fn next_element_seed<T: DeserializeSeed<'n>>(
         &mut self,
         seed: T,
-    ) -> Result<Option<T::Value>, Stop> {
+    ) -> Result<Option<T::Value>, DeserializeError> {
         let Some((index, node)) = self.items.by_ref().find(|(_, node)| !self.cx.is_spoiled(node))
         else {
             return Ok(None);
         };
         let path = self.path.index(index);
-        let reader = Reader { node, path: &path, format: None, args: false, cx: &mut *self.cx };
+        let reader =
+            NodeDeserializer { node, path: &path, format: None, args: false, cx: &mut *self.cx };
         seed.deserialize(reader).map(Some)
     }
 }
 
-/// The entries of a mapping, the fields of an object, or the values of a bracket in the order of
-/// the fields they stand for. Unknown fields are reported, they and spoiled ones passed over.
-pub(super) struct Entries<'n, 'p, 't> {
-    pairs: std::vec::IntoIter<(&'n str, Option<&'n Entry>, &'n Node)>,
-    next: Option<(&'n str, &'n Node)>,
-    path: &'p Path<'p>,
-    known: Option<Known>,
-    cx: &'p mut Cx<'t>,
+/// Iterates over map entries, named fields or positional arguments. Reports and skips unknown fields, and
+/// skips invalid ones.
+pub(super) struct MapReader<'n, 'p, 't> {
+    pairs: std::vec::IntoIter<(&'n str, Option<&'n MapEntry>, &'n SyntaxNode)>,
+    next: Option<(&'n str, &'n SyntaxNode)>,
+    path: &'p ValuePath<'p>,
+    known_fields: Option<KnownNames>,
+    cx: &'p mut DeserializeContext<'t>,
 }
 
-impl<'n, 'p, 't> Entries<'n, 'p, 't> {
+impl<'n, 'p, 't> MapReader<'n, 'p, 't> {
     pub(super) fn new(
-        (node, path): At<'n, 'p>,
-        cx: &'p mut Cx<'t>,
-        known: Option<Known>,
-    ) -> Entries<'n, 'p, 't> {
-        let fields =
-            known.unwrap_or_default().iter().copied().map(Some).chain(std::iter::repeat(None));
+        (node, path): NodeWithPath<'n, 'p>,
+        cx: &'p mut DeserializeContext<'t>,
+        known_fields: Option<KnownNames>,
+    ) -> MapReader<'n, 'p, 't> {
+        let fields = known_fields
+            .unwrap_or_default()
+            .iter()
+            .copied()
+            .map(Some)
+            .chain(std::iter::repeat(None));
         let named = node.entries().iter().zip(fields).map(|(entry, field)| match field {
             Some(field) if entry.key.is_empty() => (field, None, &entry.value),
             _ => (entry.key.as_str(), Some(entry), &entry.value),
         });
         let mut pairs: Vec<_> = named.collect();
-        if let (Value::Tuple(_, items), Some(known)) = (&node.value, known) {
-            pairs.extend(known.iter().zip(items).map(|(field, item)| (*field, None, item)));
+        if let (Value::Tuple(_, items), Some(known_fields)) = (&node.value, known_fields) {
+            pairs.extend(known_fields.iter().zip(items).map(|(field, item)| (*field, None, item)));
         }
-        Entries { pairs: pairs.into_iter(), next: None, path, known, cx }
+        MapReader { pairs: pairs.into_iter(), next: None, path, known_fields, cx }
     }
 
-    /// Goes to the next field that can be read; one that the type does not know becomes a finding.
+    /// Advances to the next valid field, reporting unknown fields.
     fn next_key(&mut self) -> Option<KeyReader<'n>> {
         for (name, entry, node) in self.pairs.by_ref() {
-            match (self.known, entry) {
-                (Some(known), Some(entry)) if !known.contains(&name) => {
-                    self.cx.unknown_field(self.path, entry, known);
+            match (self.known_fields, entry) {
+                (Some(known_fields), Some(entry)) if !known_fields.contains(&name) => {
+                    self.cx.report_unknown_field(self.path, entry, known_fields);
                 }
                 _ if self.cx.is_spoiled(node) => {}
                 _ => {
@@ -94,19 +101,26 @@ impl<'n, 'p, 't> Entries<'n, 'p, 't> {
     }
 }
 
-impl<'n> de::MapAccess<'n> for Entries<'n, '_, '_> {
-    type Error = Stop;
+impl<'n> de::MapAccess<'n> for MapReader<'n, '_, '_> {
+    type Error = DeserializeError;
 
-    fn next_key_seed<K: DeserializeSeed<'n>>(&mut self, seed: K) -> Result<Option<K::Value>, Stop> {
+    fn next_key_seed<K: DeserializeSeed<'n>>(
+        &mut self,
+        seed: K,
+    ) -> Result<Option<K::Value>, DeserializeError> {
         self.next_key().map(|key| seed.deserialize(key)).transpose()
     }
 
-    fn next_value_seed<V: DeserializeSeed<'n>>(&mut self, seed: V) -> Result<V::Value, Stop> {
+    fn next_value_seed<V: DeserializeSeed<'n>>(
+        &mut self,
+        seed: V,
+    ) -> Result<V::Value, DeserializeError> {
         let Some((name, node)) = self.next.take() else {
-            return Err(Stop::Other("a value was asked for before its key".to_owned()));
+            return Err(DeserializeError::Other("a value was asked for before its key".to_owned()));
         };
         let path = self.path.key(name);
-        let reader = Reader { node, path: &path, format: None, args: false, cx: &mut *self.cx };
+        let reader =
+            NodeDeserializer { node, path: &path, format: None, args: false, cx: &mut *self.cx };
         seed.deserialize(reader)
     }
 }
@@ -115,22 +129,22 @@ impl<'n> de::MapAccess<'n> for Entries<'n, '_, '_> {
 pub(super) struct SpannedItems<'n, 'p, 't> {
     span: Span,
     step: usize,
-    reader: Option<Reader<'n, 'p, 't>>,
+    reader: Option<NodeDeserializer<'n, 'p, 't>>,
 }
 
 impl<'n, 'p, 't> SpannedItems<'n, 'p, 't> {
-    pub(super) fn new(reader: Reader<'n, 'p, 't>) -> SpannedItems<'n, 'p, 't> {
+    pub(super) fn new(reader: NodeDeserializer<'n, 'p, 't>) -> SpannedItems<'n, 'p, 't> {
         SpannedItems { span: reader.node.span, step: 0, reader: Some(reader) }
     }
 }
 
 impl<'n> de::SeqAccess<'n> for SpannedItems<'n, '_, '_> {
-    type Error = Stop;
+    type Error = DeserializeError;
 
     fn next_element_seed<T: DeserializeSeed<'n>>(
         &mut self,
         seed: T,
-    ) -> Result<Option<T::Value>, Stop> {
+    ) -> Result<Option<T::Value>, DeserializeError> {
         self.step += 1;
         let bound = if self.step == 1 { self.span.start } else { self.span.end };
         if self.step <= 2 {
@@ -141,44 +155,43 @@ impl<'n> de::SeqAccess<'n> for SpannedItems<'n, '_, '_> {
     }
 }
 
-/// A variant: its name, then what stands in its bracket.
+/// Deserializes a variant's name and then its arguments.
 pub(super) struct EnumReader<'n, 'p, 't> {
     name: &'n str,
-    node: &'n Node,
-    path: &'p Path<'p>,
-    cx: &'p mut Cx<'t>,
+    node: &'n SyntaxNode,
+    path: &'p ValuePath<'p>,
+    cx: &'p mut DeserializeContext<'t>,
 }
 
 impl<'n, 'p, 't> EnumReader<'n, 'p, 't> {
-    /// Can this node be a variant at all?
-    pub(super) fn is_variant(node: &Node) -> bool {
+    pub(super) fn is_variant(node: &SyntaxNode) -> bool {
         variant_name(node).is_some()
     }
 
-    /// The variant that stands at `node`; an error when no such variant is known.
+    /// Creates a reader for the variant at `node`. Fails if the variant is unknown.
     ///
     /// An empty list of `variants` accepts every name; the visitor then decides.
     pub(super) fn new(
-        (node, path): At<'n, 'p>,
-        cx: &'p mut Cx<'t>,
-        variants: Known,
-    ) -> Result<EnumReader<'n, 'p, 't>, Stop> {
+        (node, path): NodeWithPath<'n, 'p>,
+        cx: &'p mut DeserializeContext<'t>,
+        variants: KnownNames,
+    ) -> Result<EnumReader<'n, 'p, 't>, DeserializeError> {
         let (name, span) = variant_name(node).unwrap_or(("", node.span));
         if variants.is_empty() || variants.contains(&name) {
             return Ok(EnumReader { name, node, path, cx });
         }
-        let found = Diagnostic::error(&schema_mismatch::UNKNOWN_VARIANT, cx.place(span))
+        let error = Diagnostic::error(&schema_mismatch::UNKNOWN_VARIANT, cx.place(span))
             .arg("path", path.to_string())
             .arg("found", name)
             .arg("choices", variants.join(", "))
             .suggest(nearest(name, variants.iter().copied()));
-        Err(cx.refuse(node, found))
+        Err(cx.reject(node, error))
     }
 }
 
-fn variant_name(node: &Node) -> Option<(&str, Span)> {
-    if let Value::Tuple(Some(Name { text, span }), _)
-    | Value::Fields(Some(Name { text, span }), _) = &node.value
+fn variant_name(node: &SyntaxNode) -> Option<(&str, Span)> {
+    if let Value::Tuple(Some(Identifier { text, span }), _)
+    | Value::Fields(Some(Identifier { text, span }), _) = &node.value
     {
         return Some((text, *span));
     }
@@ -189,74 +202,87 @@ fn variant_name(node: &Node) -> Option<(&str, Span)> {
 }
 
 impl<'n, 'p, 't> de::EnumAccess<'n> for EnumReader<'n, 'p, 't> {
-    type Error = Stop;
+    type Error = DeserializeError;
     type Variant = EnumReader<'n, 'p, 't>;
 
-    fn variant_seed<V: DeserializeSeed<'n>>(self, seed: V) -> Result<(V::Value, Self), Stop> {
+    fn variant_seed<V: DeserializeSeed<'n>>(
+        self,
+        seed: V,
+    ) -> Result<(V::Value, Self), DeserializeError> {
         let name = seed.deserialize(KeyReader { name: self.name, span: self.node.span })?;
         Ok((name, self))
     }
 }
 
 impl<'n, 'p, 't> EnumReader<'n, 'p, 't> {
-    fn body(self) -> Reader<'n, 'p, 't> {
-        Reader { node: self.node, path: self.path, format: None, args: true, cx: self.cx }
+    fn into_args_deserializer(self) -> NodeDeserializer<'n, 'p, 't> {
+        NodeDeserializer { node: self.node, path: self.path, format: None, args: true, cx: self.cx }
     }
 
-    fn bare(&self) -> bool {
+    fn has_no_args(&self) -> bool {
         matches!(self.node.value, Value::Word(_) | Value::Str(_))
     }
 
-    /// A bare word where a bracket with values is needed.
-    fn needs_body(self) -> Stop {
-        let found =
-            super::deserializer_errors::wrong_count(self.cx, self.path, self.node.span, (1, 0));
-        self.cx.refuse(self.node, found)
+    fn missing_args_error(self) -> DeserializeError {
+        let error =
+            super::deserializer_errors::arity_error(self.cx, self.path, self.node.span, (1, 0));
+        self.cx.reject(self.node, error)
     }
 }
 
 impl<'n> de::VariantAccess<'n> for EnumReader<'n, '_, '_> {
-    type Error = Stop;
+    type Error = DeserializeError;
 
-    fn unit_variant(self) -> Result<(), Stop> {
+    fn unit_variant(self) -> Result<(), DeserializeError> {
         let count = self.node.items().len() + self.node.entries().len();
-        if self.bare() || count == 0 {
+        if self.has_no_args() || count == 0 {
             return Ok(());
         }
-        let found =
-            super::deserializer_errors::wrong_count(self.cx, self.path, self.node.span, (0, count));
-        Err(self.cx.refuse(self.node, found))
+        let error =
+            super::deserializer_errors::arity_error(self.cx, self.path, self.node.span, (0, count));
+        Err(self.cx.reject(self.node, error))
     }
 
-    fn newtype_variant_seed<T: DeserializeSeed<'n>>(self, seed: T) -> Result<T::Value, Stop> {
+    fn newtype_variant_seed<T: DeserializeSeed<'n>>(
+        self,
+        seed: T,
+    ) -> Result<T::Value, DeserializeError> {
         let name = self.name;
         let (node, path) = (self.node, self.path.key(name));
-        let reader = Reader { node, path: &path, format: None, args: true, cx: self.cx };
+        let reader = NodeDeserializer { node, path: &path, format: None, args: true, cx: self.cx };
         seed.deserialize(reader)
     }
 
-    fn tuple_variant<V: Visitor<'n>>(self, len: usize, visitor: V) -> Result<V::Value, Stop> {
-        if self.bare() {
-            return Err(self.needs_body());
+    fn tuple_variant<V: Visitor<'n>>(
+        self,
+        len: usize,
+        visitor: V,
+    ) -> Result<V::Value, DeserializeError> {
+        if self.has_no_args() {
+            return Err(self.missing_args_error());
         }
-        de::Deserializer::deserialize_tuple(self.body(), len, visitor)
+        de::Deserializer::deserialize_tuple(self.into_args_deserializer(), len, visitor)
     }
 
-    fn struct_variant<V: Visitor<'n>>(self, fields: Known, visitor: V) -> Result<V::Value, Stop> {
-        de::Deserializer::deserialize_struct(self.body(), "", fields, visitor)
+    fn struct_variant<V: Visitor<'n>>(
+        self,
+        fields: KnownNames,
+        visitor: V,
+    ) -> Result<V::Value, DeserializeError> {
+        de::Deserializer::deserialize_struct(self.into_args_deserializer(), "", fields, visitor)
     }
 }
 
-/// A key or the name of a variant on its way to a visitor.
+/// Deserializes a map key or variant name.
 struct KeyReader<'n> {
     name: &'n str,
     span: Span,
 }
 
 impl<'n> de::Deserializer<'n> for KeyReader<'n> {
-    type Error = Stop;
+    type Error = DeserializeError;
 
-    fn deserialize_any<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
+    fn deserialize_any<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         visitor.visit_borrowed_str(self.name)
     }
 
@@ -264,7 +290,7 @@ impl<'n> de::Deserializer<'n> for KeyReader<'n> {
         self,
         name: &'static str,
         visitor: V,
-    ) -> Result<V::Value, Stop> {
+    ) -> Result<V::Value, DeserializeError> {
         if name == SPANNED {
             return visitor.visit_seq(SpannedKey { step: 0, key: self });
         }
@@ -285,12 +311,12 @@ struct SpannedKey<'n> {
 }
 
 impl<'n> de::SeqAccess<'n> for SpannedKey<'n> {
-    type Error = Stop;
+    type Error = DeserializeError;
 
     fn next_element_seed<T: DeserializeSeed<'n>>(
         &mut self,
         seed: T,
-    ) -> Result<Option<T::Value>, Stop> {
+    ) -> Result<Option<T::Value>, DeserializeError> {
         self.step += 1;
         let KeyReader { name, span } = self.key;
         if self.step > 2 {

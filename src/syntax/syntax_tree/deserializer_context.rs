@@ -1,89 +1,89 @@
 //! The context of one deserialization: its inputs besides the tree, and the collected diagnostics.
 
-use super::Node;
-use super::deserializer_errors::Stop;
-use super::value_path::Path;
+use super::SyntaxNode;
+use super::deserializer_errors::DeserializeError;
+use super::value_path::ValuePath;
 use crate::diagnostic::{Diagnostic, Diagnostics};
 use crate::did_you_mean::nearest;
 use crate::kernel::OrderedSet;
-use crate::source::{FileId, Place, SourceFile, Span};
+use crate::source::{FileId, SourceFile, SourceLocation, Span};
 use crate::texts::diagnostics::schema_mismatch;
 
-/// What a reading of one text needs besides its tree.
-pub struct Cx<'t> {
-    /// The text, for quoting words from it.
+/// The state for deserializing one source file.
+pub struct DeserializeContext<'t> {
+    /// The source file, for quoting in diagnostics.
     pub file: &'t SourceFile,
-    /// Its number.
+    /// The ID of the source file.
     pub id: FileId,
-    /// What has been found so far.
+    /// The diagnostics collected so far.
     pub found: Diagnostics,
-    /// Is it YAML? Then mappings are objects, and scalars may lack quotes.
+    /// Whether the source is YAML, where mappings are objects and strings may be unquoted.
     pub yaml: bool,
-    /// Further rules for the fields of a struct, by its name.
-    pub rules: Option<Rules>,
-    pub(super) spoiled: OrderedSet<u32>,
-    unknown: OrderedSet<(Span, u32)>,
+    /// Additional validation for structs, selected by struct name.
+    pub rules: Option<StructValidator>,
+    pub(super) invalid: OrderedSet<u32>,
+    unknown_fields: OrderedSet<(Span, u32)>,
 }
 
-/// Looks at a struct that has the right shape: (its name, its node, the way to it, the reading).
-pub type Rules = fn(&str, &Node, &Path<'_>, &mut Cx<'_>);
+/// Validates a well-formed struct, given its name, node, path and the context.
+pub type StructValidator = fn(&str, &SyntaxNode, &ValuePath<'_>, &mut DeserializeContext<'_>);
 
-impl<'t> Cx<'t> {
-    /// A reading that has found nothing yet.
-    pub fn new(file: &'t SourceFile, id: FileId) -> Cx<'t> {
+impl<'t> DeserializeContext<'t> {
+    /// Creates a context with no diagnostics.
+    pub fn new(file: &'t SourceFile, id: FileId) -> DeserializeContext<'t> {
         let found = Diagnostics::new();
-        Cx {
+        DeserializeContext {
             file,
             id,
             found,
             yaml: false,
             rules: None,
-            spoiled: OrderedSet::new(),
-            unknown: OrderedSet::new(),
+            invalid: OrderedSet::new(),
+            unknown_fields: OrderedSet::new(),
         }
     }
 
-    /// The place of a span of this text.
-    pub fn place(&self, span: Span) -> Place {
-        Place { file: self.id, span }
+    /// The source location of a span in this file.
+    pub fn place(&self, span: Span) -> SourceLocation {
+        SourceLocation { file: self.id, span }
     }
 
-    /// Was something wrong with this node itself?
-    pub fn is_spoiled(&self, node: &Node) -> bool {
-        node.id == Node::BROKEN || self.spoiled.contains(&node.id)
+    /// Whether this node is marked invalid.
+    pub fn is_spoiled(&self, node: &SyntaxNode) -> bool {
+        node.id == SyntaxNode::BROKEN || self.invalid.contains(&node.id)
     }
 
-    /// Leaves a node out of the reading; whoever calls this has told why.
-    pub fn spoil(&mut self, node: &Node) {
-        self.spoiled.insert(node.id);
+    /// Marks a node as invalid so that it is skipped. The caller must have reported the reason.
+    pub fn spoil(&mut self, node: &SyntaxNode) {
+        self.invalid.insert(node.id);
     }
 
-    /// Writes a finding down and spoils the node that caused it.
-    pub(super) fn refuse(&mut self, node: &Node, found: Diagnostic) -> Stop {
-        self.spoiled.insert(node.id);
-        self.found.push(found);
-        Stop::Told
+    /// Records a diagnostic and marks its node as invalid.
+    pub(super) fn reject(&mut self, node: &SyntaxNode, diagnostic: Diagnostic) -> DeserializeError {
+        self.invalid.insert(node.id);
+        self.found.push(diagnostic);
+        DeserializeError::Reported
     }
 
-    /// A field that its owner does not have; the reading goes on without it.
-    pub(super) fn unknown_field(
+    /// Reports an unknown field once. Deserialization continues without it.
+    pub(super) fn report_unknown_field(
         &mut self,
-        owner: &Path<'_>,
-        entry: &super::Entry,
-        known: &'static [&'static str],
+        owner: &ValuePath<'_>,
+        entry: &super::MapEntry,
+        fields: &'static [&'static str],
     ) {
-        if !self.unknown.insert((entry.key_span, entry.value.id)) {
+        if !self.unknown_fields.insert((entry.key_span, entry.value.id)) {
             return;
         }
-        let place = self.place(entry.key_span);
-        let mut near = nearest(&entry.key, known.iter().copied());
-        if near.is_empty() && known.len() <= 8 {
-            near = known.iter().map(|field| (*field).to_owned()).collect();
+        let location = self.place(entry.key_span);
+        let mut suggestions = nearest(&entry.key, fields.iter().copied());
+        if suggestions.is_empty() && fields.len() <= 8 {
+            suggestions = fields.iter().map(|field| (*field).to_owned()).collect();
         }
-        let found = Diagnostic::error(&schema_mismatch::UNKNOWN_FIELD, place)
+        let diagnostic = Diagnostic::error(&schema_mismatch::UNKNOWN_FIELD, location)
             .arg("field", entry.key.as_str())
             .arg("owner", owner.to_string())
-            .suggest(near);
-        self.found.push(found);
+            .suggest(suggestions);
+        self.found.push(diagnostic);
     }
 }

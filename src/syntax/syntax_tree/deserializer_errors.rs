@@ -4,9 +4,9 @@ use std::fmt;
 
 use serde::de;
 
-use super::deserializer::Cx;
-use super::value_path::Path;
-use super::{Node, Value};
+use super::deserializer::DeserializeContext;
+use super::value_path::ValuePath;
+use super::{SyntaxNode, Value};
 use crate::api::quantity::{Quantity, QuantityParts};
 use crate::diagnostic::{Arg, Diagnostic};
 use crate::did_you_mean::nearest;
@@ -14,105 +14,108 @@ use crate::source::Span;
 use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 use crate::texts::diagnostics::{CodeText, api_validation, ron_syntax};
 
-/// Why a reading of one value ended.
 #[derive(Debug)]
-pub(super) enum Stop {
-    /// The reason is already written down.
-    Told,
-    /// The visitor wanted something else: (what it wanted).
+pub(super) enum DeserializeError {
+    /// A diagnostic has already been recorded.
+    Reported,
+    /// The visitor expected this type instead.
     Expected(String),
-    /// A field without a default is not there.
+    /// A required field is missing.
     Missing(&'static str),
     /// No variant has this name.
     UnknownVariant(String, &'static [&'static str]),
-    /// Anything else, in the visitor's own words.
+    /// Any other error, with the visitor's message.
     Other(String),
 }
 
-impl fmt::Display for Stop {
+impl fmt::Display for DeserializeError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Stop::Told => f.write_str("already told"),
-            Stop::Expected(what) | Stop::Other(what) => f.write_str(what),
-            Stop::Missing(field) => write!(f, "missing field {field}"),
-            Stop::UnknownVariant(name, _) => write!(f, "unknown variant {name}"),
+            DeserializeError::Reported => f.write_str("already told"),
+            DeserializeError::Expected(message) | DeserializeError::Other(message) => {
+                f.write_str(message)
+            }
+            DeserializeError::Missing(field) => write!(f, "missing field {field}"),
+            DeserializeError::UnknownVariant(name, _) => write!(f, "unknown variant {name}"),
         }
     }
 }
 
-impl std::error::Error for Stop {}
+impl std::error::Error for DeserializeError {}
 
-impl de::Error for Stop {
-    fn custom<T: fmt::Display>(message: T) -> Stop {
-        Stop::Other(message.to_string())
+impl de::Error for DeserializeError {
+    fn custom<T: fmt::Display>(message: T) -> DeserializeError {
+        DeserializeError::Other(message.to_string())
     }
 
-    fn invalid_type(_: de::Unexpected<'_>, expected: &dyn de::Expected) -> Stop {
-        Stop::Expected(expected.to_string())
+    fn invalid_type(_: de::Unexpected<'_>, expected: &dyn de::Expected) -> DeserializeError {
+        DeserializeError::Expected(expected.to_string())
     }
 
-    fn missing_field(field: &'static str) -> Stop {
-        Stop::Missing(field)
+    fn missing_field(field: &'static str) -> DeserializeError {
+        DeserializeError::Missing(field)
     }
 
-    fn unknown_variant(name: &str, known: &'static [&'static str]) -> Stop {
-        Stop::UnknownVariant(name.to_owned(), known)
+    fn unknown_variant(name: &str, variants: &'static [&'static str]) -> DeserializeError {
+        DeserializeError::UnknownVariant(name.to_owned(), variants)
     }
 }
 
-/// Turns the reason a visitor gave into a finding at this node, unless it is told already.
+/// Records a visitor's error as a diagnostic at this node, unless it was already reported.
 ///
-/// Not generic: it would be compiled anew for each of the hundreds of types that are read.
-pub(super) fn tell(
-    cx: &mut Cx<'_>,
-    at: (&Node, &Path<'_>),
+/// Not generic, to avoid compiling it for each of the hundreds of deserialized types.
+pub(super) fn report_error(
+    cx: &mut DeserializeContext<'_>,
+    at: (&SyntaxNode, &ValuePath<'_>),
     format: Option<&'static str>,
-    stop: Stop,
-) -> Stop {
+    error: DeserializeError,
+) -> DeserializeError {
     let (node, path) = at;
-    let place = cx.place(node.span);
-    let shown = cx.file.slice(node.span).to_owned();
-    let mut parts = node.items().iter().chain(node.entries().iter().map(|entry| &entry.value));
-    if !matches!(stop, Stop::Told) && parts.any(|part| cx.is_spoiled(part)) {
-        // The real reason was a part, and it is told already.
-        cx.spoiled.insert(node.id);
-        return Stop::Told;
+    let location = cx.place(node.span);
+    let source = cx.file.slice(node.span).to_owned();
+    let mut children = node.items().iter().chain(node.entries().iter().map(|entry| &entry.value));
+    if !matches!(error, DeserializeError::Reported) && children.any(|child| cx.is_spoiled(child)) {
+        // The cause is an invalid child, which was already reported.
+        cx.invalid.insert(node.id);
+        return DeserializeError::Reported;
     }
-    let found = match stop {
-        Stop::Told => return Stop::Told,
-        // `titel` is told as an unknown field; that `title` lacks would be noise.
-        Stop::Missing(field) if is_mistyped(node, field) => {
+    let diagnostic = match error {
+        DeserializeError::Reported => return DeserializeError::Reported,
+        // `titel` is reported as an unknown field, so also reporting `title` as missing would be noise.
+        DeserializeError::Missing(field) if has_misspelled_key(node, field) => {
             cx.spoil(node);
-            return Stop::Told;
+            return DeserializeError::Reported;
         }
-        Stop::Missing(field) => {
-            Diagnostic::error(&schema_mismatch::MISSING_FIELD, cx.place(head(node)))
+        DeserializeError::Missing(field) => {
+            Diagnostic::error(&schema_mismatch::MISSING_FIELD, cx.place(head_span(node)))
                 .arg("owner", path.to_string())
                 .arg("field", field)
         }
-        Stop::Expected(what) => return wrong_type(cx, (node, path), expected_word(&what)),
-        Stop::UnknownVariant(name, known) => {
-            Diagnostic::error(&schema_mismatch::UNKNOWN_VARIANT, cx.place(head(node)))
+        DeserializeError::Expected(expected) => {
+            return report_type_mismatch(cx, (node, path), expected_type_name(&expected));
+        }
+        DeserializeError::UnknownVariant(name, variants) => {
+            Diagnostic::error(&schema_mismatch::UNKNOWN_VARIANT, cx.place(head_span(node)))
                 .arg("path", path.to_string())
                 .arg("found", name.as_str())
-                .arg("choices", known.join(", "))
-                .suggest(nearest(&name, known.iter().copied()))
+                .arg("choices", variants.join(", "))
+                .suggest(nearest(&name, variants.iter().copied()))
         }
-        Stop::Other(detail) => match format.and_then(format_code) {
+        DeserializeError::Other(detail) => match format.and_then(error_code_for_format) {
             Some(code) => {
-                let shown = node.text().map_or(shown, str::to_owned);
-                Diagnostic::error(code, place).arg("path", path.to_string()).arg("found", shown)
+                let source = node.text().map_or(source, str::to_owned);
+                Diagnostic::error(code, location).arg("path", path.to_string()).arg("found", source)
             }
-            None => Diagnostic::error(&schema_mismatch::BAD_VALUE, place)
+            None => Diagnostic::error(&schema_mismatch::BAD_VALUE, location)
                 .arg("path", path.to_string())
                 .arg("detail", detail),
         },
     };
-    cx.refuse(node, found)
+    cx.reject(node, diagnostic)
 }
 
-/// The message for a scalar of a named form that could not be read.
-pub(super) fn format_code(format: &str) -> Option<&'static CodeText> {
+/// The diagnostic code for a scalar that is invalid in the given format.
+pub(super) fn error_code_for_format(format: &str) -> Option<&'static CodeText> {
     Some(match format {
         "Quantity" => &api_validation::BAD_QUANTITY,
         "Time" | "MicroTime" => &schema_mismatch::BAD_TIME,
@@ -126,8 +129,8 @@ pub(super) fn format_code(format: &str) -> Option<&'static CodeText> {
     })
 }
 
-/// Where to point when a whole object lacks something: at its name or its first key.
-fn head(node: &Node) -> Span {
+/// The span to highlight for an error about a whole object: its name or first key.
+fn head_span(node: &SyntaxNode) -> Span {
     match &node.value {
         Value::Fields(Some(name), _) | Value::Tuple(Some(name), _) => name.span,
         Value::Fields(None, _) | Value::Tuple(None, _) => {
@@ -144,9 +147,9 @@ fn head(node: &Node) -> Span {
     }
 }
 
-pub(super) fn wrong_count(
-    cx: &Cx<'_>,
-    path: &Path<'_>,
+pub(super) fn arity_error(
+    cx: &DeserializeContext<'_>,
+    path: &ValuePath<'_>,
     span: Span,
     counts: (usize, usize),
 ) -> Diagnostic {
@@ -156,9 +159,9 @@ pub(super) fn wrong_count(
         .arg("found", counts.1.to_string())
 }
 
-/// What a visitor says it wants, in the table's words where it has them.
-fn expected_word(what: &str) -> Arg {
-    let word = match what {
+/// Maps a visitor's expected type to its localized name, if there is one.
+fn expected_type_name(expected: &str) -> Arg {
+    let word = match expected {
         "IntOrString" => ValueTypeName::IntOrPercent,
         "Duration" => ValueTypeName::Duration,
         "Size" => ValueTypeName::Size,
@@ -167,31 +170,35 @@ fn expected_word(what: &str) -> Arg {
         "Rps" => ValueTypeName::Rate,
         "ObjectRef" => ValueTypeName::ObjectRef,
         "a manifest" => ValueTypeName::Manifest,
-        _ => return Arg::from(what),
+        _ => return Arg::from(expected),
     };
     word.into()
 }
 
-pub(super) fn wrong_type(cx: &mut Cx<'_>, (node, path): (&Node, &Path<'_>), expected: Arg) -> Stop {
+pub(super) fn report_type_mismatch(
+    cx: &mut DeserializeContext<'_>,
+    (node, path): (&SyntaxNode, &ValuePath<'_>),
+    expected: Arg,
+) -> DeserializeError {
     let wants_text = expected == Arg::from(ValueTypeName::Text);
     let is_scalar = matches!(node.value, Value::Bool(_) | Value::Int(_) | Value::Float(_));
-    let place = cx.place(head(node));
-    let shown = cx.file.slice(node.span).to_owned();
-    let found = if wants_text && is_scalar && cx.yaml {
-        Diagnostic::error(&schema_mismatch::NEEDS_QUOTES, place)
+    let location = cx.place(head_span(node));
+    let source = cx.file.slice(node.span).to_owned();
+    let diagnostic = if wants_text && is_scalar && cx.yaml {
+        Diagnostic::error(&schema_mismatch::NEEDS_QUOTES, location)
             .arg("path", path.to_string())
             .arg("kind", node.type_word())
-            .arg("found", shown)
+            .arg("found", source)
     } else {
-        Diagnostic::error(&schema_mismatch::WRONG_TYPE, place)
+        Diagnostic::error(&schema_mismatch::WRONG_TYPE, location)
             .arg("path", path.to_string())
             .arg("expected", expected)
             .arg("found", node.type_word())
     };
-    cx.refuse(node, found)
+    cx.reject(node, diagnostic)
 }
 
-/// Is this text written as Kubernetes writes quantities: `100m`, `1.5Gi`, `2e3`?
+/// Whether `text` is a Kubernetes quantity, such as `100m`, `1.5Gi` or `2e3`.
 ///
 /// Source: kubernetes/apimachinery:pkg/api/resource/quantity.go (the grammar in its comment).
 pub(super) fn is_quantity(text: &str) -> bool {
@@ -201,8 +208,8 @@ pub(super) fn is_quantity(text: &str) -> bool {
     has_digit && exponent_digits < 4 && text.parse::<Quantity>().is_ok()
 }
 
-/// Does the node have a key that looks like `field` with a slip of the finger?
-fn is_mistyped(node: &Node, field: &str) -> bool {
-    let near = |key: &str| key != field && !nearest(key, [field]).is_empty();
-    field.len() > 2 && node.entries().iter().any(|entry| near(&entry.key))
+/// Whether the node has a key that looks like a typo of `field`.
+fn has_misspelled_key(node: &SyntaxNode, field: &str) -> bool {
+    let is_similar = |key: &str| key != field && !nearest(key, [field]).is_empty();
+    field.len() > 2 && node.entries().iter().any(|entry| is_similar(&entry.key))
 }

@@ -1,7 +1,7 @@
 //! The syntax tree with source locations that the YAML and RON parsers produce.
 //!
-//! Both readers build the same [`Node`]s, so that one strict deserializer ([`deserializer`]) serves manifests
-//! and scenarios, and every later message can point at the very word.
+//! Both parsers build the same [`SyntaxNode`]s, so one strict deserializer ([`deserializer`]) handles
+//! manifests and scenarios, and diagnostics can point at the exact token.
 
 pub mod deserializer;
 mod deserializer_access;
@@ -18,77 +18,76 @@ use serde_json::{Map, Value as Json};
 use crate::source::Span;
 use crate::texts::diagnostics::schema_mismatch::ValueTypeName;
 
-/// One value of a text, with its place.
+/// A parsed value and its source span.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Node {
-    /// Number of the node within its text; copies of an anchored value share it.
+pub struct SyntaxNode {
+    /// The node's ID within its file. Copies of an anchored value share it.
     pub id: u32,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
-    /// What it is.
+    /// The parsed value.
     pub value: Value,
 }
 
 /// The forms a value can have; RON has all of them, YAML the first seven.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Value {
-    /// Nothing (`null`, `~` or an empty YAML value; `()` in RON).
+    /// Null (`null`, `~` or an empty YAML value; `()` in RON).
     Null,
     /// `true` or `false`.
     Bool(bool),
-    /// A whole number that fits 64 bits, signed or not.
+    /// A signed or unsigned 64-bit integer.
     Int(i128),
     /// Any other number.
     Float(f64),
-    /// Text.
+    /// A string.
     Str(String),
     /// `[a, b]` or `- a`.
-    Seq(Vec<Node>),
-    /// `{a: 1}`: keys that the writer invents, or the fields of an object in YAML.
-    Map(Vec<Entry>),
-    /// A bare RON word such as `outside` or `None`.
+    Seq(Vec<SyntaxNode>),
+    /// `{a: 1}`: a map with user-defined keys, or an object in YAML.
+    Map(Vec<MapEntry>),
+    /// A RON identifier such as `outside` or `None`.
     Word(String),
-    /// RON values in brackets, in order: `(1, 2)` or `ready("deployment/web", 3)`.
-    Tuple(Option<Name>, Vec<Node>),
-    /// RON fields in brackets, by name: `(at: "60s", do: …)` or `crash(target: …)`. The first ones
-    /// may lack their names: `crash(node("n1"), for: "30s")`.
-    Fields(Option<Name>, Vec<Entry>),
+    /// Positional RON values: `(1, 2)` or `ready("deployment/web", 3)`.
+    Tuple(Option<Identifier>, Vec<SyntaxNode>),
+    /// Named RON fields: `(at: "60s", do: …)` or `crash(target: …)`. Leading fields may be positional:
+    /// `crash(node("n1"), for: "30s")`.
+    Fields(Option<Identifier>, Vec<MapEntry>),
 }
 
-/// The word in front of a bracket.
+/// The identifier before an argument list.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Name {
-    /// The word.
+pub struct Identifier {
+    /// The identifier's text.
     pub text: String,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
 /// A key with its value.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Entry {
-    /// The key as text; empty for a value that stands for the field of its place.
+pub struct MapEntry {
+    /// The key; empty for a positional argument.
     pub key: String,
-    /// Where the key stands.
+    /// The source span of the key.
     pub key_span: Span,
     /// The value.
-    pub value: Node,
+    pub value: SyntaxNode,
 }
 
-impl Entry {
-    /// A value whose place says which field it is.
-    pub(crate) fn in_order(value: Node) -> Entry {
+impl MapEntry {
+    pub(crate) fn positional(value: SyntaxNode) -> MapEntry {
         let key_span = Span::new(value.span.start, value.span.start);
-        Entry { key: String::new(), key_span, value }
+        MapEntry { key: String::new(), key_span, value }
     }
 }
 
-impl Node {
-    /// The number of a node whose text was broken; it stands for a value that nobody can read.
+impl SyntaxNode {
+    /// The ID of a placeholder node for a value that failed to parse.
     pub const BROKEN: u32 = u32::MAX;
 
     /// The entries of a map or of named fields; empty for anything else.
-    pub fn entries(&self) -> &[Entry] {
+    pub fn entries(&self) -> &[MapEntry] {
         match &self.value {
             Value::Map(entries) | Value::Fields(_, entries) => entries,
             Value::Null
@@ -102,8 +101,8 @@ impl Node {
         }
     }
 
-    /// The items of a list or of values in brackets; empty for anything else.
-    pub fn items(&self) -> &[Node] {
+    /// The items of a list or tuple; empty for anything else.
+    pub fn items(&self) -> &[SyntaxNode] {
         match &self.value {
             Value::Seq(items) | Value::Tuple(_, items) => items,
             Value::Null
@@ -118,39 +117,41 @@ impl Node {
     }
 
     /// The entry called `key`.
-    pub fn entry(&self, key: &str) -> Option<&Entry> {
+    pub fn entry(&self, key: &str) -> Option<&MapEntry> {
         self.entries().iter().find(|entry| entry.key == key)
     }
 
-    /// The value under `key`, unless it is empty.
-    pub fn get(&self, key: &str) -> Option<&Node> {
+    /// The value of `key`, unless it is null.
+    pub fn get(&self, key: &str) -> Option<&SyntaxNode> {
         self.entry(key).map(|entry| &entry.value).filter(|node| !matches!(node.value, Value::Null))
     }
 
     /// The value at the end of a path of keys.
-    pub fn at(&self, path: &[&str]) -> Option<&Node> {
+    pub fn at(&self, path: &[&str]) -> Option<&SyntaxNode> {
         path.iter().try_fold(self, |node, key| node.get(key))
     }
 
-    /// The text, if it is one.
+    /// Returns the value if it is a string.
     pub fn text(&self) -> Option<&str> {
         if let Value::Str(text) = &self.value { Some(text) } else { None }
     }
 
-    /// The whole number, if it is one.
+    /// Returns the value if it is an integer.
     pub fn int(&self) -> Option<i128> {
         if let Value::Int(number) = &self.value { Some(*number) } else { None }
     }
 
-    /// A value of YAML as JSON; fields without a value are left out.
+    /// Converts a YAML value to JSON, omitting null fields.
     pub fn json(&self) -> Json {
         match &self.value {
             Value::Null | Value::Word(_) | Value::Tuple(..) | Value::Fields(..) => Json::Null,
-            Value::Bool(it) => Json::Bool(*it),
-            Value::Int(it) => i64::try_from(*it).map_or_else(|_| it.to_string().into(), Json::from),
-            Value::Float(it) => Json::from(*it),
-            Value::Str(it) => Json::from(it.as_str()),
-            Value::Seq(items) => items.iter().map(Node::json).collect(),
+            Value::Bool(flag) => Json::Bool(*flag),
+            Value::Int(number) => {
+                i64::try_from(*number).map_or_else(|_| number.to_string().into(), Json::from)
+            }
+            Value::Float(number) => Json::from(*number),
+            Value::Str(text) => Json::from(text.as_str()),
+            Value::Seq(items) => items.iter().map(SyntaxNode::json).collect(),
             Value::Map(entries) => {
                 let fields = entries.iter().filter(|entry| entry.value.value != Value::Null);
                 let fields = fields.map(|entry| (entry.key.clone(), entry.value.json()));
@@ -159,7 +160,7 @@ impl Node {
         }
     }
 
-    /// The word a message uses for what stands here.
+    /// The name of the value's type, for diagnostics.
     pub fn type_word(&self) -> ValueTypeName {
         match &self.value {
             Value::Null => ValueTypeName::Nothing,

@@ -8,23 +8,23 @@ use serde::{Serialize, Serializer};
 
 use crate::source::Span;
 
-/// The name by which [`Spanned`] asks the strict deserializer for the place of a value.
+/// The newtype name that [`Spanned`] uses to request a span from the strict deserializer.
 pub(super) const SPANNED: &str = "$prova::Spanned";
 
-/// A value with the place where it stands in its text.
+/// A value and its source span.
 ///
-/// Two spanned values are equal when their values are: a place is no part of a meaning.
-/// Read from anything but a spanned tree (JSON, say) the place is empty.
+/// Comparisons ignore the span. The span is empty if the value was deserialized from a source without spans,
+/// such as JSON.
 #[derive(Clone, Debug, Default)]
 pub struct Spanned<T> {
-    /// What stands there.
+    /// The wrapped value.
     pub value: T,
-    /// Where it stands.
+    /// The source span.
     pub span: Span,
 }
 
 impl<T> Spanned<T> {
-    /// A value without a place, for values that code makes.
+    /// Wraps a generated value with an empty span.
     pub fn bare(value: T) -> Spanned<T> {
         Spanned { value, span: Span::default() }
     }
@@ -77,8 +77,11 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for SpannedVisitor<T> {
         f.write_str("a value")
     }
 
-    fn visit_newtype_struct<D: Deserializer<'de>>(self, from: D) -> Result<Spanned<T>, D::Error> {
-        Ok(Spanned::bare(T::deserialize(from)?))
+    fn visit_newtype_struct<D: Deserializer<'de>>(
+        self,
+        deserializer: D,
+    ) -> Result<Spanned<T>, D::Error> {
+        Ok(Spanned::bare(T::deserialize(deserializer)?))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Spanned<T>, A::Error> {

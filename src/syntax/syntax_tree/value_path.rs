@@ -2,37 +2,40 @@
 
 use std::fmt;
 
-/// A way kept on the stack while a tree is walked; written out only when a message needs it.
+#[doc(hidden)]
+pub use crate::aliases::syntax_tree_value_path::*;
+
+/// A field path, kept on the stack during traversal and formatted only for diagnostics.
 #[derive(Clone, Copy, Debug)]
-pub enum Path<'a> {
-    /// The beginning, with the word that stands for the whole (`Deployment`, `scenario`).
+pub enum ValuePath<'a> {
+    /// The root, with the document's name (`Deployment`, `scenario`).
     Root(&'a str),
     /// A field or key of `parent`.
-    Key(&'a Path<'a>, &'a str),
+    Key(&'a ValuePath<'a>, &'a str),
     /// An item of `parent`.
-    Index(&'a Path<'a>, usize),
+    Index(&'a ValuePath<'a>, usize),
 }
 
-impl<'a> Path<'a> {
-    /// The way to the field `key` of this place.
-    pub fn key(&'a self, key: &'a str) -> Path<'a> {
-        Path::Key(self, key)
+impl<'a> ValuePath<'a> {
+    /// Returns the path to the field `key`.
+    pub fn key(&'a self, key: &'a str) -> ValuePath<'a> {
+        ValuePath::Key(self, key)
     }
 
-    /// The way to item `index` (from 0) of this place.
-    pub fn index(&'a self, index: usize) -> Path<'a> {
-        Path::Index(self, index)
+    /// Returns the path to the item at the 0-based `index`.
+    pub fn index(&'a self, index: usize) -> ValuePath<'a> {
+        ValuePath::Index(self, index)
     }
 }
 
-impl fmt::Display for Path<'_> {
+impl fmt::Display for ValuePath<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Path::Root(name) => f.write_str(name),
-            Path::Key(Path::Root(_), key) => f.write_str(key),
-            Path::Key(parent, key) => write!(f, "{parent}.{key}"),
-            Path::Index(Path::Root(_), index) => write!(f, "[{index}]"),
-            Path::Index(parent, index) => write!(f, "{parent}[{index}]"),
+            ValuePath::Root(name) => f.write_str(name),
+            ValuePath::Key(ValuePath::Root(_), key) => f.write_str(key),
+            ValuePath::Key(parent, key) => write!(f, "{parent}.{key}"),
+            ValuePath::Index(ValuePath::Root(_), index) => write!(f, "[{index}]"),
+            ValuePath::Index(parent, index) => write!(f, "{parent}[{index}]"),
         }
     }
 }
@@ -42,8 +45,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_reads_like_kubernetes_writes_it() {
-        let root = Path::Root("Pod");
+    fn path_is_formatted_as_a_kubernetes_field_path() {
+        let root = ValuePath::Root("Pod");
         let spec = root.key("spec");
         let containers = spec.key("containers");
         let first = containers.index(0);

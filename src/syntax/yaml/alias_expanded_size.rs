@@ -1,43 +1,40 @@
 //! The size of a value with its aliases expanded.
 
-use crate::syntax_tree::Node;
+use crate::syntax_tree::SyntaxNode;
 
-/// About the memory that one value takes beside its text \[bytes\].
+/// The approximate memory overhead of one value, excluding its text.
 const VALUE_BYTES: usize = 64;
 
-/// What the limits count.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Size {
-    /// Keys and values.
+pub(super) struct ExpandedSize {
+    /// The number of keys and values.
     pub(super) values: usize,
-    /// Bytes of their texts.
+    /// The total length of their text.
     pub(super) bytes: usize,
-    /// Lists and mappings around the innermost value.
+    /// The maximum nesting depth.
     pub(super) depth: usize,
 }
 
-impl Size {
-    /// One value with so many bytes of text.
-    pub(super) const fn one(bytes: usize) -> Size {
-        Size { values: 1, bytes, depth: 0 }
+impl ExpandedSize {
+    pub(super) const fn scalar(bytes: usize) -> ExpandedSize {
+        ExpandedSize { values: 1, bytes, depth: 0 }
     }
 
-    /// A whole tree.
-    pub(super) fn of(node: &Node) -> Size {
-        let mut size = Size::one(node.text().map_or(0, str::len));
+    pub(super) fn from_node(node: &SyntaxNode) -> ExpandedSize {
+        let mut size = ExpandedSize::scalar(node.text().map_or(0, str::len));
         let entries = node.entries().iter().map(|entry| (entry.key.len(), &entry.value));
-        for (key, part) in node.items().iter().map(|item| (0, item)).chain(entries) {
-            let part = Size::of(part);
-            size.values += part.values;
-            size.bytes += key + part.bytes;
-            size.depth = size.depth.max(part.depth + 1);
+        for (key, child) in node.items().iter().map(|item| (0, item)).chain(entries) {
+            let child = ExpandedSize::from_node(child);
+            size.values += child.values;
+            size.bytes += key + child.bytes;
+            size.depth = size.depth.max(child.depth + 1);
         }
         size.values += node.entries().len();
         size
     }
 
-    /// About the memory that a copy takes \[bytes\].
-    pub(super) const fn memory(self) -> usize {
+    /// The approximate memory used by one copy.
+    pub(super) const fn memory_bytes(self) -> usize {
         self.values * VALUE_BYTES + self.bytes
     }
 }

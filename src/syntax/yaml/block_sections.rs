@@ -1,4 +1,4 @@
-//! Cuts a document in block style into its top-level entries and the items of its `items`.
+//! Splits a block-style document into its top-level entries and the elements of `items`.
 //!
 //! `block_scanner` reads each section if it can, and the YAML parser reads the others: one unusual
 //! value slows down only the object that has it.
@@ -6,83 +6,82 @@
 use saphyr_parser::{Event, Parser};
 
 use super::block_scanner::Scanner;
-use super::rewrite_lenient_syntax::Mends;
+use super::rewrite_lenient_syntax::SyntaxFixups;
 use crate::source::Span;
 
-/// Takes an event; `None` ends the reading.
-type Receiver<'r> = dyn FnMut(Event<'_>, Span) -> Option<()> + 'r;
+/// Receives an event. Returns `None` to stop reading.
+type EventSink<'r> = dyn FnMut(Event<'_>, Span) -> Option<()> + 'r;
 
 /// The key whose value is read item by item.
 pub(super) const ITEMS: &str = "items";
 
-/// Whether a text has none of the characters that the scanner does not look for.
-pub(super) fn has_usual_characters(text: &str) -> bool {
-    let ends_line = |(at, _): (usize, &str)| text[at + 1..].starts_with('\n');
+pub(super) fn has_only_supported_chars(text: &str) -> bool {
+    let ends_line = |(pos, _): (usize, &str)| text[pos + 1..].starts_with('\n');
     !text.contains('\0') && !text.contains('\u{feff}') && text.match_indices('\r').all(ends_line)
 }
 
-/// Hands the events of the document that is `text` from `start` on to `take`; an empty one has none.
+/// Passes the events of the document in `text[start..]` to `emit`. An empty document has no events.
 ///
-/// `None`: the document is no mapping in block style, has anchors, or is not valid YAML.
-pub(super) fn read(text: &str, start: usize, take: &mut Receiver<'_>) -> Option<()> {
-    let scanner = Scanner { text, line: start, at: start, events: Vec::new() };
-    Sections { scanner, take }.document()
+/// Returns `None` if the document is not a block-style mapping, has anchors, or is invalid.
+pub(super) fn read(text: &str, start: usize, emit: &mut EventSink<'_>) -> Option<()> {
+    let scanner = Scanner { text, line: start, pos: start, events: Vec::new() };
+    SectionReader { scanner, emit }.read_document()
 }
 
-struct Sections<'t, 'r> {
+struct SectionReader<'t, 'r> {
     scanner: Scanner<'t>,
-    take: &'r mut Receiver<'r>,
+    emit: &'r mut EventSink<'r>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Section {
+enum SectionKind {
     Entry,
     Item,
 }
 
-impl Sections<'_, '_> {
-    fn document(&mut self) -> Option<()> {
+impl SectionReader<'_, '_> {
+    fn read_document(&mut self) -> Option<()> {
         if self.rest().starts_with("---") {
-            self.scanner.end_line(self.scanner.at + 3)?;
+            self.scanner.end_line(self.scanner.pos + 3)?;
         } else {
-            self.scanner.enter_line(self.scanner.at);
+            self.scanner.enter_line(self.scanner.pos);
         }
         self.skip_comments();
         if self.scanner.is_at_end() {
             return Some(());
         }
-        self.mark(Event::DocumentStart(false), self.scanner.at)?;
-        self.mark(Event::MappingStart(0, None), self.scanner.at)?;
+        self.emit_marker(Event::DocumentStart(false), self.scanner.pos)?;
+        self.emit_marker(Event::MappingStart(0, None), self.scanner.pos)?;
         while !self.scanner.is_at_end() {
             if self.scanner.column() > 0 || !self.rest().starts_with(char::is_alphabetic) {
                 return None;
             }
-            let key = self.scanner.at;
-            if self.enters_items() {
-                self.items(key)?;
+            let key = self.scanner.pos;
+            if self.try_enter_items() {
+                self.read_items(key)?;
             } else {
                 self.scanner.enter_line(key);
-                self.section(Section::Entry)?;
+                self.read_section(SectionKind::Entry)?;
             }
         }
-        self.mark(Event::MappingEnd, self.scanner.at)
+        self.emit_marker(Event::MappingEnd, self.scanner.pos)
     }
 
     fn rest(&self) -> &str {
-        self.scanner.text.get(self.scanner.at..).unwrap_or_default()
+        self.scanner.text.get(self.scanner.pos..).unwrap_or_default()
     }
 
-    fn mark(&mut self, event: Event<'_>, at: usize) -> Option<()> {
-        (self.take)(event, Span::new(at, at))
+    fn emit_marker(&mut self, event: Event<'_>, pos: usize) -> Option<()> {
+        (self.emit)(event, Span::new(pos, pos))
     }
 
     fn skip_line(&mut self) {
         let length = self.rest().find('\n').map_or(self.rest().len(), |end| end + 1);
-        self.scanner.enter_line(self.scanner.at + length);
+        self.scanner.enter_line(self.scanner.pos + length);
     }
 
     fn is_at_comment_or_blank(&self) -> bool {
-        matches!(self.scanner.byte(self.scanner.at), b'#' | b'\n' | b'\r')
+        matches!(self.scanner.byte(self.scanner.pos), b'#' | b'\n' | b'\r')
     }
 
     fn skip_comments(&mut self) {
@@ -91,64 +90,65 @@ impl Sections<'_, '_> {
         }
     }
 
-    /// Moves from `items:` to its first dash, if these stand here.
-    fn enters_items(&mut self) -> bool {
+    /// If the scanner is at `items:`, advances to the first dash.
+    fn try_enter_items(&mut self) -> bool {
         let is_key = self.rest().strip_prefix(ITEMS).is_some_and(|rest| rest.starts_with(':'));
-        if !is_key || self.scanner.end_line(self.scanner.at + ITEMS.len() + 1).is_none() {
+        if !is_key || self.scanner.end_line(self.scanner.pos + ITEMS.len() + 1).is_none() {
             return false;
         }
         self.skip_comments();
         self.rest().strip_prefix("- ").is_some_and(|rest| rest.starts_with(char::is_alphabetic))
     }
 
-    fn items(&mut self, key: usize) -> Option<()> {
-        let (column, dash) = (self.scanner.column(), self.scanner.at);
+    fn read_items(&mut self, key: usize) -> Option<()> {
+        let (column, dash) = (self.scanner.column(), self.scanner.pos);
         let name = Event::Scalar(ITEMS.into(), saphyr_parser::ScalarStyle::Plain, 0, None);
-        (self.take)(name, Span::new(key, key + ITEMS.len()))?;
-        self.mark(Event::SequenceStart(0, None), if column == 0 { dash + 2 } else { dash })?;
+        (self.emit)(name, Span::new(key, key + ITEMS.len()))?;
+        self.emit_marker(Event::SequenceStart(0, None), if column == 0 { dash + 2 } else { dash })?;
         while self.scanner.column() == column && self.scanner.is_at_dash() {
-            self.section(Section::Item)?;
+            self.read_section(SectionKind::Item)?;
         }
-        self.mark(Event::SequenceEnd, self.scanner.at)
+        self.emit_marker(Event::SequenceEnd, self.scanner.pos)
     }
 
     /// Whether the current line belongs to a section that began in `column`.
-    fn continues(&self, section: Section, column: usize) -> bool {
+    fn continues_section(&self, section: SectionKind, column: usize) -> bool {
         self.scanner.column() > column
             || self.is_at_comment_or_blank()
-            || self.scanner.byte(self.scanner.at) == b'\t'
-            || section == Section::Entry && self.scanner.is_at_dash()
+            || self.scanner.byte(self.scanner.pos) == b'\t'
+            || section == SectionKind::Entry && self.scanner.is_at_dash()
     }
 
-    fn section(&mut self, section: Section) -> Option<()> {
+    fn read_section(&mut self, section: SectionKind) -> Option<()> {
         let (line, column) = (self.scanner.line, self.scanner.column());
         self.scanner.events.clear();
         let scanned = match section {
-            Section::Entry => self.scanner.entry(0),
-            Section::Item => self.scanner.item(0),
+            SectionKind::Entry => self.scanner.scan_entry(0),
+            SectionKind::Item => self.scanner.scan_item(0),
         };
-        if scanned.is_some() && !self.continues(section, column) {
+        if scanned.is_some() && !self.continues_section(section, column) {
             return self
                 .scanner
                 .events
                 .drain(..)
-                .try_for_each(|(event, at)| (self.take)(event, at));
+                .try_for_each(|(event, span)| (self.emit)(event, span));
         }
         self.scanner.enter_line(line);
         self.skip_line();
-        while self.continues(section, column) {
+        while self.continues_section(section, column) {
             self.skip_line();
         }
-        let end = if self.scanner.is_at_end() { self.scanner.at } else { self.scanner.line };
+        let end = if self.scanner.is_at_end() { self.scanner.pos } else { self.scanner.line };
         self.parse(Span::new(line, end))
     }
 
-    /// Has the parser read some lines as a document, and passes on what is inside its outermost block.
+    /// Parses `lines` as a document with the full parser and forwards the events inside its outermost block.
     fn parse(&mut self, lines: Span) -> Option<()> {
-        let (text, offsets) = Mends::default().copy(self.scanner.text, lines);
-        // What ends with these lines ends, in the whole text, behind the next line's indentation.
-        let next = self.scanner.at;
-        let byte = |at| Some(offsets.byte(at)).filter(|at| *at < lines.end).unwrap_or(next);
+        let (text, offsets) = SyntaxFixups::default().apply(self.scanner.text, lines);
+        // In the full text, a span that ends with these lines ends after the next line's indentation.
+        let next = self.scanner.pos;
+        let byte =
+            |pos| Some(offsets.byte_offset(pos)).filter(|pos| *pos < lines.end).unwrap_or(next);
         let (mut parser, mut depth) = (Parser::new_from_str(&text), 0_usize);
         while let Some(parsed) = parser.next_event() {
             let (event, span) = parsed.ok()?;
@@ -162,7 +162,7 @@ impl Sections<'_, '_> {
                     depth = depth.checked_sub(1)?;
                     depth > 0
                 }
-                // An empty block has another span at the end of a text than within it.
+                // An empty block scalar has a different span at the end of the text than in the middle.
                 Event::Scalar(text, _, 0, _) if depth > 0 => {
                     (span.end < lines.end || !text.trim_matches('\n').is_empty()).then_some(true)?
                 }
@@ -175,7 +175,7 @@ impl Sections<'_, '_> {
                 | Event::SequenceStart(..) => return None,
             };
             if is_inside {
-                (self.take)(event, span)?;
+                (self.emit)(event, span)?;
             }
         }
         Some(())

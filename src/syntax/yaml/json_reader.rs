@@ -11,125 +11,128 @@ use saphyr_parser::{Event, ScalarStyle};
 
 use crate::source::Span;
 
-/// Why the reading ended before the text did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Halt {
-    /// The text is not JSON at this byte, where one of these signs is expected.
+pub(super) enum JsonReadError {
+    /// Invalid JSON at this byte offset, with the expected tokens.
     Syntax(usize, &'static str),
-    /// The receiver of the events refused one; it bounds the depth, too.
-    Refused,
+    /// The event sink rejected an event. The sink also enforces the depth limit.
+    Rejected,
 }
 
-/// Hands the events of all values in `text` from `start` on to `take`, which may refuse one.
+/// Passes the events of all values in `text[start..]` to `sink`, which can reject them.
 pub(super) fn read(
     text: &str,
     start: usize,
-    take: &mut dyn FnMut(Event<'_>, Span) -> bool,
-) -> Result<(), Halt> {
-    let mut reader = Reader { text, at: start, take };
+    sink: &mut dyn FnMut(Event<'_>, Span) -> bool,
+) -> Result<(), JsonReadError> {
+    let mut reader = JsonReader { text, pos: start, sink };
     while let Some(first) = reader.peek() {
         if first != b'{' {
-            return Err(Halt::Syntax(reader.at, "`{`"));
+            return Err(JsonReadError::Syntax(reader.pos, "`{`"));
         }
-        reader.emit(Event::DocumentStart(false), reader.at)?;
-        reader.value()?;
+        reader.emit(Event::DocumentStart(false), reader.pos)?;
+        reader.read_value()?;
     }
     Ok(())
 }
 
-struct Reader<'t, 'r> {
+struct JsonReader<'t, 'r> {
     text: &'t str,
-    at: usize,
-    take: &'r mut dyn FnMut(Event<'_>, Span) -> bool,
+    pos: usize,
+    sink: &'r mut dyn FnMut(Event<'_>, Span) -> bool,
 }
 
-impl<'t> Reader<'t, '_> {
+impl<'t> JsonReader<'t, '_> {
     /// The next byte that is not white space.
     fn peek(&mut self) -> Option<u8> {
         let bytes = self.text.as_bytes();
-        let mut at = self.at;
-        while at < bytes.len() && matches!(bytes[at], b' ' | b'\t' | b'\n' | b'\r') {
-            at += 1;
+        let mut pos = self.pos;
+        while pos < bytes.len() && matches!(bytes[pos], b' ' | b'\t' | b'\n' | b'\r') {
+            pos += 1;
         }
-        self.at = at;
-        if at < bytes.len() { Some(bytes[at]) } else { None }
+        self.pos = pos;
+        if pos < bytes.len() { Some(bytes[pos]) } else { None }
     }
 
-    fn eat(&mut self, sign: u8) -> bool {
-        let is_there = matches!(self.peek(), Some(next) if next == sign);
-        self.at += usize::from(is_there);
-        is_there
+    fn eat(&mut self, byte: u8) -> bool {
+        let matched = matches!(self.peek(), Some(next) if next == byte);
+        self.pos += usize::from(matched);
+        matched
     }
 
-    fn emit(&mut self, event: Event<'_>, start: usize) -> Result<(), Halt> {
-        if (self.take)(event, Span::new(start, self.at)) { Ok(()) } else { Err(Halt::Refused) }
+    fn emit(&mut self, event: Event<'_>, start: usize) -> Result<(), JsonReadError> {
+        if (self.sink)(event, Span::new(start, self.pos)) {
+            Ok(())
+        } else {
+            Err(JsonReadError::Rejected)
+        }
     }
 
-    fn value(&mut self) -> Result<(), Halt> {
+    fn read_value(&mut self) -> Result<(), JsonReadError> {
         match self.peek() {
-            Some(b'{') => self.collection(true),
-            Some(b'[') => self.collection(false),
-            Some(b'"') => self.string(),
-            Some(_) | None => self.word(),
+            Some(b'{') => self.read_collection(true),
+            Some(b'[') => self.read_collection(false),
+            Some(b'"') => self.read_string(),
+            Some(_) | None => self.read_literal(),
         }
     }
 
-    fn collection(&mut self, is_object: bool) -> Result<(), Halt> {
+    fn read_collection(&mut self, is_object: bool) -> Result<(), JsonReadError> {
         let (first, last, close, expected) = if is_object {
             (Event::MappingStart(0, None), Event::MappingEnd, b'}', "`,` `}`")
         } else {
             (Event::SequenceStart(0, None), Event::SequenceEnd, b']', "`,` `]`")
         };
-        self.at += 1;
-        self.emit(first, self.at - 1)?;
+        self.pos += 1;
+        self.emit(first, self.pos - 1)?;
         let mut is_first = true;
         while !self.eat(close) {
             if !std::mem::take(&mut is_first) && !self.eat(b',') {
-                return Err(Halt::Syntax(self.at, expected));
+                return Err(JsonReadError::Syntax(self.pos, expected));
             }
             if is_object {
-                self.string()?;
+                self.read_string()?;
                 if !self.eat(b':') {
-                    return Err(Halt::Syntax(self.at, "`:`"));
+                    return Err(JsonReadError::Syntax(self.pos, "`:`"));
                 }
             }
-            self.value()?;
+            self.read_value()?;
         }
-        self.emit(last, self.at - 1)
+        self.emit(last, self.pos - 1)
     }
 
     /// A number, `true`, `false` or `null`.
-    fn word(&mut self) -> Result<(), Halt> {
-        let (start, rest) = (self.at, &self.text[self.at..]);
-        let ends = |letter: char| !letter.is_ascii_alphanumeric() && !"+-.".contains(letter);
-        let word = &rest[..rest.find(ends).unwrap_or(rest.len())];
-        if serde_json::from_str::<serde::de::IgnoredAny>(word).is_err() {
-            return Err(Halt::Syntax(start, "`\"` `{` `[` `0`…`9` `true` `false` `null`"));
+    fn read_literal(&mut self) -> Result<(), JsonReadError> {
+        let (start, rest) = (self.pos, &self.text[self.pos..]);
+        let is_delimiter = |ch: char| !ch.is_ascii_alphanumeric() && !"+-.".contains(ch);
+        let literal = &rest[..rest.find(is_delimiter).unwrap_or(rest.len())];
+        if serde_json::from_str::<serde::de::IgnoredAny>(literal).is_err() {
+            return Err(JsonReadError::Syntax(start, "`\"` `{` `[` `0`…`9` `true` `false` `null`"));
         }
-        self.at += word.len();
-        self.emit(Event::Scalar(word.into(), ScalarStyle::Plain, 0, None), start)
+        self.pos += literal.len();
+        self.emit(Event::Scalar(literal.into(), ScalarStyle::Plain, 0, None), start)
     }
 
-    fn string(&mut self) -> Result<(), Halt> {
+    fn read_string(&mut self) -> Result<(), JsonReadError> {
         if !self.eat(b'"') {
-            return Err(Halt::Syntax(self.at, "`\"`"));
+            return Err(JsonReadError::Syntax(self.pos, "`\"`"));
         }
-        let (start, bytes) = (self.at, self.text.as_bytes());
+        let (start, bytes) = (self.pos, self.text.as_bytes());
         let mut has_escapes = false;
         let mut end = start;
         loop {
             match if end < bytes.len() { bytes[end] } else { 0 } {
                 b'"' => break,
-                0..=0x1f => return Err(Halt::Syntax(end.min(bytes.len()), "`\"`")),
+                0..=0x1f => return Err(JsonReadError::Syntax(end.min(bytes.len()), "`\"`")),
                 b'\\' => (has_escapes, end) = (true, end + 2),
                 _ => end += 1,
             }
         }
         let raw: &'t str = &self.text[start..end];
-        self.at = end + 1;
+        self.pos = end + 1;
         let text = if has_escapes {
             let escapes = r#"`\"` `\\` `\/` `\b` `\f` `\n` `\r` `\t` `\u0041`"#;
-            Cow::Owned(unescaped(raw).map_err(|at| Halt::Syntax(start + at, escapes))?)
+            Cow::Owned(unescape(raw).map_err(|pos| JsonReadError::Syntax(start + pos, escapes))?)
         } else {
             Cow::Borrowed(raw)
         };
@@ -139,16 +142,16 @@ impl<'t> Reader<'t, '_> {
 
 /// Replaces the escapes; half of a surrogate pair becomes U+FFFD, as in Go.
 ///
-/// Errors: the byte of an escape that JSON does not have.
-fn unescaped(raw: &str) -> Result<String, usize> {
+/// Errors: the byte offset of an invalid escape.
+fn unescape(raw: &str) -> Result<String, usize> {
     let unit = |rest: &str| {
         let hex = rest.strip_prefix("\\u")?.get(..4).filter(|hex| !hex.starts_with('+'))?;
         u16::from_str_radix(hex, 16).ok()
     };
     let (mut out, mut rest) = (String::with_capacity(raw.len()), raw);
-    while let Some(at) = rest.find('\\') {
-        out.push_str(&rest[..at]);
-        rest = &rest[at..];
+    while let Some(pos) = rest.find('\\') {
+        out.push_str(&rest[..pos]);
+        rest = &rest[pos..];
         let mut units = Vec::new();
         while let Some(next) = unit(rest) {
             units.push(next);
@@ -159,7 +162,7 @@ fn unescaped(raw: &str) -> Result<String, usize> {
             continue;
         }
         out.push(match rest[1..].chars().next() {
-            Some(sign @ ('"' | '\\' | '/')) => sign,
+            Some(ch @ ('"' | '\\' | '/')) => ch,
             Some('b') => '\u{8}',
             Some('f') => '\u{c}',
             Some('n') => '\n',

@@ -1,4 +1,4 @@
-//! YAML and JSON texts: documents with places, read as `kubectl` reads them.
+//! Parses YAML and JSON as `kubectl` does, keeping source locations.
 
 mod alias_expanded_size;
 mod block_scanner;
@@ -13,5 +13,8 @@ mod syntax_error_codes;
 pub mod text_prescan;
 
 #[doc(hidden)]
-pub use reader::object_by_object::{Piece, read_pieces};
-pub use reader::{Document, read};
+pub use reader::object_by_object::{DocumentPart, read_streaming};
+pub use reader::{YamlDocument, read};
+
+#[doc(hidden)]
+pub use crate::aliases::yaml::*;

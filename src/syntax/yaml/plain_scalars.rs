@@ -1,14 +1,14 @@
 //! Resolves plain (unquoted) YAML scalars as Kubernetes does.
 //!
-//! `kubectl` and the API server read YAML through a reader that still knows YAML 1.1, so `yes` is a
-//! boolean and `0644` is octal. Reading it any other way would hide the classic mistakes.
+//! `kubectl` and the API server use a YAML 1.1 parser, so `yes` is a boolean and `0644` is octal. Any other
+//! interpretation would hide these classic mistakes.
 //!
 //! Source: kubernetes-sigs/yaml:goyaml.v2/resolve.go
 
 use crate::syntax_tree::Value;
 
 /// The value of an unquoted scalar; `None` when it is a number without a JSON form.
-pub(super) fn plain(text: &str) -> Option<Value> {
+pub(super) fn resolve_plain_scalar(text: &str) -> Option<Value> {
     Some(match text {
         "" | "~" | "null" | "Null" | "NULL" => Value::Null,
         "true" | "True" | "TRUE" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" | "y" | "Y" => {
@@ -19,19 +19,19 @@ pub(super) fn plain(text: &str) -> Option<Value> {
         }
         ".nan" | ".NaN" | ".NAN" | ".inf" | ".Inf" | ".INF" | "+.inf" | "+.Inf" | "+.INF"
         | "-.inf" | "-.Inf" | "-.INF" => return None,
-        _ => number(text).unwrap_or_else(|| Value::Str(text.to_owned())),
+        _ => parse_number(text).unwrap_or_else(|| Value::Str(text.to_owned())),
     })
 }
 
 /// A value as the key of a JSON object; `None` for a list, a mapping and null.
 ///
 /// Source: kubernetes-sigs/yaml:yaml.go `convertToJSONableObject`.
-pub(super) fn key(value: &Value) -> Option<String> {
+pub(super) fn to_json_key(value: &Value) -> Option<String> {
     match value {
         Value::Str(text) => Some(text.clone()),
-        Value::Bool(it) => Some(it.to_string()),
-        Value::Int(it) => Some(it.to_string()),
-        Value::Float(it) => float_key(*it),
+        Value::Bool(flag) => Some(flag.to_string()),
+        Value::Int(number) => Some(number.to_string()),
+        Value::Float(number) => format_float_key(*number),
         Value::Null
         | Value::Seq(_)
         | Value::Map(_)
@@ -42,7 +42,7 @@ pub(super) fn key(value: &Value) -> Option<String> {
 }
 
 /// Go's format `g` with the precision of 32 bits.
-fn float_key(number: f64) -> Option<String> {
+fn format_float_key(number: f64) -> Option<String> {
     let short: f32 = number.to_string().parse().ok()?;
     let scientific = format!("{short:e}");
     let (digits, power) = scientific.split_once('e').unwrap_or((&scientific, "0"));
@@ -50,13 +50,13 @@ fn float_key(number: f64) -> Option<String> {
     Some(if (-4..6).contains(&power) { short.to_string() } else { format!("{digits}e{power:+03}") })
 }
 
-/// A whole number beyond 64 bits is a float; one beyond the range of floats is text.
-fn number(text: &str) -> Option<Value> {
+/// An integer that overflows 64 bits becomes a float; one that overflows a float stays a string.
+fn parse_number(text: &str) -> Option<Value> {
     let first = text.bytes().next()?;
     if !first.is_ascii_digit() && !matches!(first, b'+' | b'-' | b'.') || text.starts_with("._") {
         return None;
     }
-    // UIDs begin as numbers do; no number has more signs than `-1.5e-3`.
+    // Rejects UIDs early: no number has more dots and dashes than `-1.5e-3`.
     if text.bytes().filter(|byte| matches!(byte, b'.' | b'-')).nth(3).is_some() {
         return None;
     }
@@ -65,21 +65,21 @@ fn number(text: &str) -> Option<Value> {
         Some(rest) => (-1, rest),
         None => (1, plain.strip_prefix('+').unwrap_or(&plain)),
     };
-    if let Some(whole) = whole(digits).map(|number| sign * number).filter(fits) {
-        return Some(Value::Int(whole));
+    if let Some(int) = parse_integer(digits).map(|number| sign * number).filter(fits_in_64_bits) {
+        return Some(Value::Int(int));
     }
-    // Rust's floats are those of YAML, and the words `inf` and `nan`, which are not finite.
+    // Rust parses the same floats as YAML, plus `inf` and `nan`, which are filtered out.
     let float = plain.parse::<f64>().ok().filter(|number| number.is_finite())?;
     // `kubectl` sends `1e3` as `1000`, which a schema takes as an integer.
-    let whole = float.to_string().parse::<i64>().ok().filter(|_| plain.contains(['e', 'E']));
-    Some(whole.map_or(Value::Float(float), |whole| Value::Int(whole.into())))
+    let int = float.to_string().parse::<i64>().ok().filter(|_| plain.contains(['e', 'E']));
+    Some(int.map_or(Value::Float(float), |int| Value::Int(int.into())))
 }
 
-fn fits(number: &i128) -> bool {
+fn fits_in_64_bits(number: &i128) -> bool {
     *number >= i128::from(i64::MIN) && *number <= i128::from(u64::MAX)
 }
 
-fn whole(digits: &str) -> Option<i128> {
+fn parse_integer(digits: &str) -> Option<i128> {
     let radixes = [("0x", 16), ("0X", 16), ("0b", 2), ("0B", 2), ("0o", 8), ("0O", 8)];
     let prefixed =
         radixes.into_iter().find_map(|(prefix, radix)| Some((digits.strip_prefix(prefix)?, radix)));
@@ -97,8 +97,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_mean_what_kubectl_reads() {
-        let rows = [
+    fn plain_scalars_resolve_as_in_kubectl() {
+        let cases = [
             ("", Some(Value::Null)),
             ("~", Some(Value::Null)),
             ("yes", Some(Value::Bool(true))),
@@ -124,8 +124,8 @@ mod tests {
             ("99999999999999999999", Some(Value::Float(1e20))),
             ("1e+999", Some(Value::Str("1e+999".to_owned()))),
         ];
-        for (text, expected) in rows {
-            assert_eq!(plain(text), expected, "{text}");
+        for (text, expected) in cases {
+            assert_eq!(resolve_plain_scalar(text), expected, "{text}");
         }
     }
 }

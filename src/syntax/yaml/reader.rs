@@ -1,7 +1,7 @@
 //! Builds syntax trees from YAML events: documents, anchors, duplicate keys and limits.
 //!
-//! When a document breaks the rules of YAML, the reading goes on behind the next `---` line, so a
-//! file with one bad document still gets the others checked.
+//! After a syntax error, parsing resumes at the next `---` line, so the other documents in the file are still
+//! checked.
 
 mod attach_values;
 pub(super) mod object_by_object;
@@ -10,136 +10,137 @@ mod scalar_tags;
 
 use saphyr_parser::{Event, Parser, Tag};
 
-use super::alias_expanded_size::Size;
-use super::json_reader::{self, Halt};
-use super::rewrite_lenient_syntax::{Mends, Offsets};
+use super::alias_expanded_size::ExpandedSize;
+use super::json_reader::{self, JsonReadError};
+use super::rewrite_lenient_syntax::{OffsetMap, SyntaxFixups};
 use super::{block_sections, merge_keys, text_prescan};
 use crate::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::kernel::OrderedMap;
 use crate::limits;
 use crate::lookalike_characters;
-use crate::source::{FileId, Place, SourceFile, Span};
-use crate::syntax_tree::{Entry, Node, Value};
+use crate::source::{FileId, SourceFile, SourceLocation, Span};
+use crate::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::texts::diagnostics::{input, yaml_syntax};
 
 /// One document of a file.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Document {
-    /// Its value; an empty document has none.
-    pub root: Node,
+pub struct YamlDocument {
+    /// The root node. Empty documents have none.
+    pub root: SyntaxNode,
 }
 
-/// Reads every document in a part of `file`; what is wrong goes to `found`.
+/// Parses every document in a span of `file` and appends the problems to `diagnostics`.
 ///
-/// The part is the whole of a YAML file, or the inside of a raw string in a scenario.
+/// The span covers a whole YAML file or the content of a raw string in a scenario.
 pub fn read(
     file: &SourceFile,
     (id, part): (FileId, Span),
-    found: &mut Diagnostics,
-) -> Vec<Document> {
+    diagnostics: &mut Diagnostics,
+) -> Vec<YamlDocument> {
     let text = file.slice(Span::new(0, part.end));
     let start = part.start.min(text.len());
-    let zero = || lookalike_characters::error('\0', (id, start + text[start..].find('\0')?));
-    if let Some(refusal) = text_prescan::refusal(text, (id, start)).or_else(zero) {
-        found.push(refusal);
+    let nul_error = || lookalike_characters::error('\0', (id, start + text[start..].find('\0')?));
+    if let Some(error) = text_prescan::check_limits(text, (id, start)).or_else(nul_error) {
+        diagnostics.push(error);
         return Vec::new();
     }
-    let copies = Some(limits::ALIAS_BYTES + text.len());
-    let mut whole = Whole { file, id, ids: 0, copies, documents: Vec::new() };
-    for part in text_prescan::documents(text, start) {
+    let copy_budget = Some(limits::ALIAS_BYTES + text.len());
+    let mut reader = FileReader { file, id, last_id: 0, copy_budget, documents: Vec::new() };
+    for part in text_prescan::split_documents(text, start) {
         let is_json = part.start == start && file.slice(part).trim_start().starts_with('{');
-        found.extend(if is_json { whole.json(part) } else { whole.yaml(part) });
-        if whole.copies.is_none() {
+        diagnostics.extend(if is_json { reader.read_json(part) } else { reader.read_yaml(part) });
+        if reader.copy_budget.is_none() {
             break;
         }
     }
-    whole.documents
+    reader.documents
 }
 
-/// What the documents of one text share.
-struct Whole<'t> {
+/// The state shared by the documents of one file.
+struct FileReader<'t> {
     file: &'t SourceFile,
     id: FileId,
-    ids: u32,
-    /// What anchors and aliases may still copy \[bytes\]; `None` when they have copied too much.
-    copies: Option<usize>,
-    documents: Vec<Document>,
+    last_id: u32,
+    /// The bytes that anchors and aliases may still copy; `None` once the limit is exceeded.
+    copy_budget: Option<usize>,
+    documents: Vec<YamlDocument>,
 }
 
-impl Whole<'_> {
-    /// Reads a part as JSON, or else as YAML, which has braces too.
-    fn json(&mut self, part: Span) -> Diagnostics {
-        let mut builder = Builder::new(self, part);
+impl FileReader<'_> {
+    /// Parses a span as JSON, falling back to flow-style YAML.
+    fn read_json(&mut self, part: Span) -> Diagnostics {
+        let mut builder = TreeBuilder::new(self, part);
         let text = &self.file.text[..part.end];
-        let halt = json_reader::read(text, part.start, &mut |event, span| {
-            builder.take(event, span).is_ok()
+        let result = json_reader::read(text, part.start, &mut |event, span| {
+            builder.handle_event(event, span).is_ok()
         });
-        let Err(Halt::Syntax(at, expected)) = halt else {
-            let mut found = self.keep(&mut builder);
-            found.extend(builder.found);
-            return found;
+        let Err(JsonReadError::Syntax(offset, expected)) = result else {
+            let mut diagnostics = self.collect_documents(&mut builder);
+            diagnostics.extend(builder.diagnostics);
+            return diagnostics;
         };
-        let place = builder.place(builder.letter(at));
+        let location = builder.location(builder.char_span(offset));
         drop(builder);
-        let found = self.yaml(part);
-        // YAML stops at some valid JSON; unless it came further, the error is one of JSON.
-        let is_before =
-            |it: &Diagnostic| it.severity == Severity::Error && it.place.span.start <= at;
+        let diagnostics = self.read_yaml(part);
+        // The YAML parser rejects some valid JSON. Report the JSON error unless YAML got further.
+        let is_before = |diagnostic: &Diagnostic| {
+            diagnostic.severity == Severity::Error && diagnostic.place.span.start <= offset
+        };
         let is_quoted = text[part.start..].trim_start()[1..].trim_start().starts_with('"');
-        if !is_quoted || !found.iter().any(is_before) {
-            return found;
+        if !is_quoted || !diagnostics.iter().any(is_before) {
+            return diagnostics;
         }
-        let mut found = Diagnostics::new();
-        found.push(Diagnostic::error(&input::JSON_SYNTAX, place).arg("detail", expected));
-        found
+        let mut diagnostics = Diagnostics::new();
+        diagnostics.push(Diagnostic::error(&input::JSON_SYNTAX, location).arg("detail", expected));
+        diagnostics
     }
 
-    fn yaml(&mut self, part: Span) -> Diagnostics {
+    fn read_yaml(&mut self, part: Span) -> Diagnostics {
         let text = &self.file.text[..part.end];
-        let (mut found, mut mends) = (Diagnostics::new(), Mends::of(text, part.start));
+        let (mut diagnostics, mut fixups) =
+            (Diagnostics::new(), SyntaxFixups::for_document(text, part.start));
         let mut start = Some(part.start);
         while let Some(from) = start {
-            let mut builder = Builder::new(self, Span::new(from, part.end));
-            let stop = builder.run(&mut mends);
-            found.extend(self.keep(&mut builder));
-            start = match stop {
-                Stop::Mended => {
+            let mut builder = TreeBuilder::new(self, Span::new(from, part.end));
+            let outcome = builder.run(&mut fixups);
+            diagnostics.extend(self.collect_documents(&mut builder));
+            start = match outcome {
+                ParseOutcome::Retry => {
                     // The document is read again from its start.
                     self.documents.truncate(self.documents.len() - usize::from(builder.finished));
-                    Some(builder.opened)
+                    Some(builder.document_start)
                 }
-                Stop::At(at) => next_document(text, at.max(from)),
-                Stop::End => None,
+                ParseOutcome::ErrorAt(offset) => next_document(text, offset.max(from)),
+                ParseOutcome::End => None,
             };
-            if stop != Stop::Mended {
-                found.extend(builder.found);
+            if outcome != ParseOutcome::Retry {
+                diagnostics.extend(builder.diagnostics);
             }
         }
-        found
+        diagnostics
     }
 
-    /// Takes over the finished documents, and returns what was found in all but the last one.
-    fn keep(&mut self, builder: &mut Builder<'_>) -> Diagnostics {
+    /// Takes the finished documents and returns the diagnostics of all but the last one.
+    fn collect_documents(&mut self, builder: &mut TreeBuilder<'_>) -> Diagnostics {
         self.documents.append(&mut builder.documents);
-        (self.ids, self.copies) = (builder.ids, builder.copies);
-        std::mem::take(&mut builder.settled)
+        (self.last_id, self.copy_budget) = (builder.last_id, builder.copy_budget);
+        std::mem::take(&mut builder.earlier_diagnostics)
     }
 }
 
-/// Why a reading ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Stop {
-    /// With the text.
+enum ParseOutcome {
+    /// The end of the text was reached.
     End,
-    /// At this byte: what stands there breaks the rules.
-    At(usize),
-    /// At something that `kubectl` reads; the document is to be read again.
-    Mended,
+    /// There is an error at this byte offset.
+    ErrorAt(usize),
+    /// Syntax that `kubectl` accepts was fixed up, and the document must be parsed again.
+    Retry,
 }
 
-/// The start of the first line behind `at` that opens a document.
-fn next_document(text: &str, at: usize) -> Option<usize> {
-    let mut from = at;
+/// The start of the first `---` line after `offset`.
+fn next_document(text: &str, offset: usize) -> Option<usize> {
+    let mut from = offset;
     loop {
         let line = from + text.get(from..)?.find('\n')? + 1;
         let rest = text.get(line..)?;
@@ -151,192 +152,207 @@ fn next_document(text: &str, at: usize) -> Option<usize> {
 }
 
 /// A list or mapping that is still open.
-struct Frame {
+struct CollectionFrame {
     anchor: usize,
     start: usize,
     end: usize,
-    /// Something in it cannot be read; then nobody shall complain about the whole.
+    /// Whether an element is invalid, which suppresses errors about the collection itself.
     broken: bool,
-    /// It has the key `<<` without quotes.
-    merges: bool,
-    open: Open,
+    /// Whether the mapping has an unquoted `<<` key.
+    has_merge_key: bool,
+    collection: PartialCollection,
 }
 
-enum Open {
-    Seq(Vec<Node>),
+enum PartialCollection {
+    Seq(Vec<SyntaxNode>),
     /// `keys` stays empty while the keys are few and all different.
     Map {
-        entries: Vec<Entry>,
+        entries: Vec<MapEntry>,
         keys: OrderedMap<String, Span>,
         key: Option<(String, Span)>,
     },
 }
 
-struct Builder<'t> {
+struct TreeBuilder<'t> {
     file: &'t SourceFile,
     id: FileId,
-    offsets: Offsets,
+    offsets: OffsetMap,
     part: Span,
-    ids: u32,
-    /// The size of the object under reading: of the document, or of an item of a `List`.
-    object: Size,
-    /// See [`Whole::copies`].
-    copies: Option<usize>,
-    stack: Vec<Frame>,
-    anchors: OrderedMap<usize, (Node, Size)>,
-    documents: Vec<Document>,
-    /// What is wrong with the document under reading.
-    found: Diagnostics,
-    /// What is wrong with those before it.
-    settled: Diagnostics,
-    /// The first line of the document under reading.
-    opened: usize,
-    /// Whether that document is among `documents` already.
+    last_id: u32,
+    /// The size of the current object: the document or an item of a `List`.
+    object_size: ExpandedSize,
+    /// See [`FileReader::copy_budget`].
+    copy_budget: Option<usize>,
+    stack: Vec<CollectionFrame>,
+    anchors: OrderedMap<usize, (SyntaxNode, ExpandedSize)>,
+    documents: Vec<YamlDocument>,
+    /// The diagnostics of the current document.
+    diagnostics: Diagnostics,
+    earlier_diagnostics: Diagnostics,
+    /// The offset of the current document's first line.
+    document_start: usize,
+    /// Whether the current document is already in `documents`.
     finished: bool,
 }
 
-impl<'t> Builder<'t> {
-    fn new(whole: &Whole<'t>, part: Span) -> Builder<'t> {
-        Builder {
-            file: whole.file,
-            id: whole.id,
-            offsets: Offsets::default(),
+impl<'t> TreeBuilder<'t> {
+    fn new(reader: &FileReader<'t>, part: Span) -> TreeBuilder<'t> {
+        TreeBuilder {
+            file: reader.file,
+            id: reader.id,
+            offsets: OffsetMap::default(),
             part,
-            ids: whole.ids,
-            object: Size::default(),
-            copies: whole.copies,
+            last_id: reader.last_id,
+            object_size: ExpandedSize::default(),
+            copy_budget: reader.copy_budget,
             stack: Vec::new(),
             anchors: OrderedMap::new(),
             documents: Vec::new(),
-            found: Diagnostics::new(),
-            settled: Diagnostics::new(),
-            opened: part.start,
+            diagnostics: Diagnostics::new(),
+            earlier_diagnostics: Diagnostics::new(),
+            document_start: part.start,
             finished: false,
         }
     }
 
-    /// Reads until the end, the first breach, or something to be put right first.
-    fn run(&mut self, mends: &mut Mends) -> Stop {
+    /// Parses until the end of the text, the first error, or syntax that needs a fixup.
+    fn run(&mut self, fixups: &mut SyntaxFixups) -> ParseOutcome {
         let file = self.file;
-        let (text, offsets) = mends.copy(&file.text, self.part);
+        let (text, offsets) = fixups.apply(&file.text, self.part);
         self.offsets = offsets;
         let mut parser = Parser::new_from_str(&text);
         while let Some(next) = parser.next_event() {
             let (event, span) = match next {
                 Ok(next) => next,
-                Err(error) => return self.stopped(&error, mends),
+                Err(error) => return self.handle_scan_error(&error, fixups),
             };
-            let span = Span::new(self.byte(span.start.index()), self.byte(span.end.index()));
-            if let Err(at) = self.take(event, span) {
-                return Stop::At(at);
+            let span =
+                Span::new(self.byte_offset(span.start.index()), self.byte_offset(span.end.index()));
+            if let Err(offset) = self.handle_event(event, span) {
+                return ParseOutcome::ErrorAt(offset);
             }
         }
-        Stop::End
+        ParseOutcome::End
     }
 
-    fn byte(&self, character: usize) -> usize {
-        self.offsets.byte(character).min(self.part.end)
+    fn byte_offset(&self, character: usize) -> usize {
+        self.offsets.byte_offset(character).min(self.part.end)
     }
 
-    fn place(&self, span: Span) -> Place {
-        Place { file: self.id, span }
+    fn location(&self, span: Span) -> SourceLocation {
+        SourceLocation { file: self.id, span }
     }
 
-    /// One event; `Err` is the byte at which the reading must stop.
-    fn take(&mut self, event: Event<'_>, span: Span) -> Result<(), usize> {
+    /// Handles one event. The error is the byte offset at which parsing must stop.
+    fn handle_event(&mut self, event: Event<'_>, span: Span) -> Result<(), usize> {
         match event {
             Event::Nothing | Event::StreamStart | Event::StreamEnd | Event::DocumentEnd => {}
             Event::DocumentStart(_) => {
-                self.settled.extend(std::mem::take(&mut self.found));
+                self.earlier_diagnostics.extend(std::mem::take(&mut self.diagnostics));
                 // Only as far back as the last document, since JSON objects may share one line.
-                let from = self.documents.last().map_or(self.part.start, |it| it.root.span.end);
+                let from = self
+                    .documents
+                    .last()
+                    .map_or(self.part.start, |document| document.root.span.end);
                 let from = from.min(span.start);
-                let above = self.file.text[from..span.start].rfind('\n');
-                self.opened = from + above.map_or(0, |end| end + 1);
+                let newline = self.file.text[from..span.start].rfind('\n');
+                self.document_start = from + newline.map_or(0, |end| end + 1);
                 self.finished = false;
                 self.anchors.clear();
-                self.object = Size::default();
+                self.object_size = ExpandedSize::default();
                 if self.documents.len() == limits::DOCUMENTS {
-                    self.found.push(text_prescan::too_many(self.place(span)));
+                    self.diagnostics
+                        .push(text_prescan::too_many_documents_error(self.location(span)));
                     return Err(span.start);
                 }
             }
             Event::Alias(anchor) => {
                 if let Some(size) = self.anchors.get(&anchor).map(|(_, size)| *size) {
-                    self.room(size, span)?;
-                    self.copy(size, span)?;
-                    let node = Node { span, ..self.anchors[&anchor].0.clone() };
-                    self.put(node);
+                    self.check_object_limits(size, span)?;
+                    self.charge_copy(size, span)?;
+                    let node = SyntaxNode { span, ..self.anchors[&anchor].0.clone() };
+                    self.attach_value(node);
                 } else {
                     // An anchor that is still open: `a: &x [*x]`.
-                    self.found.push(Diagnostic::error(
+                    self.diagnostics.push(Diagnostic::error(
                         &yaml_syntax::YAML_UNKNOWN_ANCHOR,
-                        self.place(span),
+                        self.location(span),
                     ));
-                    let node = self.node(span, Value::Null);
-                    self.put(node);
+                    let node = self.new_node(span, Value::Null);
+                    self.attach_value(node);
                 }
             }
             Event::Scalar(text, style, anchor, tag) => {
                 if text.len() > limits::SCALAR_BYTES {
-                    let long = Diagnostic::error(&input::VALUE_TOO_LONG, self.place(span));
-                    self.found.push(long.arg("most", limits::mebibytes(limits::SCALAR_BYTES)));
+                    let error = Diagnostic::error(&input::VALUE_TOO_LONG, self.location(span));
+                    self.diagnostics
+                        .push(error.arg("most", limits::mebibytes(limits::SCALAR_BYTES)));
                     return Err(span.start);
                 }
-                self.room(Size::one(text.len()), span)?;
-                let value = self.scalar(&text, style, tag.as_deref(), span);
+                self.check_object_limits(ExpandedSize::scalar(text.len()), span)?;
+                let value = self.resolve_scalar(&text, style, tag.as_deref(), span);
                 let node = match value {
-                    Some(value) => self.node(span, value),
-                    None => Node { id: Node::BROKEN, span, value: Value::Null },
+                    Some(value) => self.new_node(span, value),
+                    None => SyntaxNode { id: SyntaxNode::BROKEN, span, value: Value::Null },
                 };
-                self.anchor(anchor, &node)?;
-                self.put(node);
+                self.register_anchor(anchor, &node)?;
+                self.attach_value(node);
             }
             Event::SequenceStart(anchor, tag) => {
-                self.open(Open::Seq(Vec::new()), anchor, tag.as_deref(), span)?;
+                self.open_collection(
+                    PartialCollection::Seq(Vec::new()),
+                    anchor,
+                    tag.as_deref(),
+                    span,
+                )?;
             }
             Event::MappingStart(anchor, tag) => {
-                let open = Open::Map { entries: Vec::new(), keys: OrderedMap::new(), key: None };
-                self.open(open, anchor, tag.as_deref(), span)?;
+                let collection = PartialCollection::Map {
+                    entries: Vec::new(),
+                    keys: OrderedMap::new(),
+                    key: None,
+                };
+                self.open_collection(collection, anchor, tag.as_deref(), span)?;
             }
-            Event::SequenceEnd | Event::MappingEnd => self.close(span)?,
+            Event::SequenceEnd | Event::MappingEnd => self.close_collection(span)?,
         }
         Ok(())
     }
 
-    fn node(&mut self, span: Span, value: Value) -> Node {
-        self.ids += 1;
-        Node { id: self.ids, span, value }
+    fn new_node(&mut self, span: Span, value: Value) -> SyntaxNode {
+        self.last_id += 1;
+        SyntaxNode { id: self.last_id, span, value }
     }
 
-    fn anchor(&mut self, anchor: usize, node: &Node) -> Result<(), usize> {
+    fn register_anchor(&mut self, anchor: usize, node: &SyntaxNode) -> Result<(), usize> {
         if anchor > 0 {
-            let size = Size::of(node);
-            self.copy(size, node.span)?;
+            let size = ExpandedSize::from_node(node);
+            self.charge_copy(size, node.span)?;
             self.anchors.insert(anchor, (node.clone(), size));
         }
         Ok(())
     }
 
     /// Counts a copy of a value against the limit of the file.
-    fn copy(&mut self, size: Size, span: Span) -> Result<(), usize> {
-        self.copies = self.copies.and_then(|left| left.checked_sub(size.memory()));
-        if self.copies.is_none() {
-            self.found.push(text_prescan::too_big(self.place(span)));
+    fn charge_copy(&mut self, size: ExpandedSize, span: Span) -> Result<(), usize> {
+        self.copy_budget =
+            self.copy_budget.and_then(|budget| budget.checked_sub(size.memory_bytes()));
+        if self.copy_budget.is_none() {
+            self.diagnostics.push(text_prescan::object_too_large_error(self.location(span)));
             return Err(span.start);
         }
         Ok(())
     }
 
     /// Counts a new value against the limits of one object.
-    fn room(&mut self, size: Size, span: Span) -> Result<(), usize> {
-        self.object.values += size.values;
-        self.object.bytes += size.bytes;
-        if self.object.values > limits::OBJECT_VALUES
-            || self.object.bytes > limits::OBJECT_BYTES
+    fn check_object_limits(&mut self, size: ExpandedSize, span: Span) -> Result<(), usize> {
+        self.object_size.values += size.values;
+        self.object_size.bytes += size.bytes;
+        if self.object_size.values > limits::OBJECT_VALUES
+            || self.object_size.bytes > limits::OBJECT_BYTES
             || self.stack.len() + size.depth > limits::DEPTH
         {
-            self.found.push(text_prescan::too_big(self.place(span)));
+            self.diagnostics.push(text_prescan::object_too_large_error(self.location(span)));
             return Err(span.start);
         }
         Ok(())
@@ -345,53 +361,53 @@ impl<'t> Builder<'t> {
     /// Whether the next value is an item of a `List`.
     fn is_between_items(&self) -> bool {
         let [root, list] = self.stack.as_slice() else { return false };
-        matches!(&root.open, Open::Map { key: Some((key, _)), .. } if key == block_sections::ITEMS)
-            && matches!(list.open, Open::Seq(_))
+        matches!(&root.collection, PartialCollection::Map { key: Some((key, _)), .. } if key == block_sections::ITEMS)
+            && matches!(list.collection, PartialCollection::Seq(_))
     }
 
-    fn open(
+    fn open_collection(
         &mut self,
-        open: Open,
+        collection: PartialCollection,
         anchor: usize,
         tag: Option<&Tag>,
         span: Span,
     ) -> Result<(), usize> {
-        if matches!(open, Open::Map { .. }) && self.is_between_items() {
-            self.object = Size::default();
+        if matches!(collection, PartialCollection::Map { .. }) && self.is_between_items() {
+            self.object_size = ExpandedSize::default();
         }
-        self.room(Size::one(0), span)?;
-        self.foreign_tag(tag, span);
-        self.stack.push(Frame {
+        self.check_object_limits(ExpandedSize::scalar(0), span)?;
+        self.report_unknown_tag(tag, span);
+        self.stack.push(CollectionFrame {
             anchor,
             start: span.start,
             end: span.end,
             broken: false,
-            merges: false,
-            open,
+            has_merge_key: false,
+            collection,
         });
         Ok(())
     }
 
-    fn close(&mut self, span: Span) -> Result<(), usize> {
+    fn close_collection(&mut self, span: Span) -> Result<(), usize> {
         let Some(frame) = self.stack.pop() else { return Ok(()) };
         let flow = span.end > span.start;
         let end = if flow { span.end } else { frame.end };
-        let value = match frame.open {
-            Open::Seq(items) => Value::Seq(items),
-            Open::Map { mut entries, keys, .. } => {
+        let value = match frame.collection {
+            PartialCollection::Seq(items) => Value::Seq(items),
+            PartialCollection::Map { mut entries, keys, .. } => {
                 if !keys.is_empty() && keys.len() < entries.len() {
-                    // Of a key that is written twice, the last one counts.
+                    // For duplicate keys, the last one wins.
                     entries.retain(|entry| keys.get(&entry.key) == Some(&entry.key_span));
                 }
-                Value::Map(if frame.merges { merge_keys::expand(entries) } else { entries })
+                Value::Map(if frame.has_merge_key { merge_keys::expand(entries) } else { entries })
             }
         };
-        let mut node = self.node(Span::new(frame.start, end), value);
+        let mut node = self.new_node(Span::new(frame.start, end), value);
         if frame.broken {
-            node.id = Node::BROKEN;
+            node.id = SyntaxNode::BROKEN;
         }
-        self.anchor(frame.anchor, &node)?;
-        self.put(node);
+        self.register_anchor(frame.anchor, &node)?;
+        self.attach_value(node);
         Ok(())
     }
 }

@@ -1,8 +1,8 @@
 //! Rewrites YAML that `kubectl` accepts but the parser used here rejects.
 //!
-//! `kubectl` reads YAML with a descendant of libyaml: inside brackets and quotes it does not look at
-//! indentation, it knows `\'`, and a comment needs no space before it. Such a place is changed in a copy of the text; every letter of
-//! the copy still knows its place in the file, so that findings point where the user wrote.
+//! `kubectl`'s parser derives from libyaml: it ignores indentation inside brackets and quotes, accepts `\'`,
+//! and needs no space before a comment. Such syntax is rewritten in a copy of the text. Every character maps
+//! back to its offset in the file, so diagnostics point at the original.
 //!
 //! Source: kubernetes-sigs/yaml:goyaml.v2/scannerc.go
 
@@ -13,32 +13,32 @@ use crate::kernel::OrderedMap;
 use crate::limits;
 use crate::source::Span;
 
-/// So many spaces are more than any block is indented.
-const DEEP: usize = 400;
-/// Even the largest document is changed and read again so many times.
-const ROUNDS_MIN: usize = 8;
+/// More spaces than the indentation of any block.
+const EXTRA_INDENT: usize = 400;
+/// The number of fix-and-reparse attempts that even the largest document gets.
+const MIN_RETRIES: usize = 8;
 
-/// Changes of a text, by the byte at which they happen.
+/// Edits to a text, keyed by byte offset.
 #[derive(Debug, Default)]
-pub(super) struct Mends {
-    changes: OrderedMap<usize, Mend>,
-    /// What was said about lines in brackets, where, and where the brackets close: it is right after
-    /// all when nothing can be read up to there.
-    pub(super) told: Vec<(Span, Diagnostic)>,
-    /// How often the text may still be changed and read again.
-    rounds: usize,
+pub(super) struct SyntaxFixups {
+    changes: OrderedMap<usize, Fixup>,
+    /// Errors inside flow collections, each with the span up to the closing bracket. One is reported if
+    /// parsing fails again within its span.
+    pub(super) deferred_errors: Vec<(Span, Diagnostic)>,
+    /// The remaining fix-and-reparse attempts.
+    retries: usize,
 }
 
-/// The byte in the file of every character of a copy; the YAML parser counts characters.
+/// Maps character indices in the copy, which the YAML parser reports, to byte offsets in the file.
 #[derive(Debug, Default)]
-pub(super) struct Offsets {
-    /// From this character on, the bytes begin here and go on in this step, which is 0 for
-    /// inserted spaces.
+pub(super) struct OffsetMap {
+    /// Runs of (first character, byte offset, bytes per character). Inserted spaces have 0 bytes per
+    /// character.
     runs: Vec<(usize, usize, usize)>,
 }
 
-impl Offsets {
-    pub(super) fn byte(&self, character: usize) -> usize {
+impl OffsetMap {
+    pub(super) fn byte_offset(&self, character: usize) -> usize {
         let after = self.runs.partition_point(|(first, ..)| *first <= character);
         let run = self.runs[..after].last();
         run.map_or(0, |(first, byte, step)| byte + (character - first) * step)
@@ -46,149 +46,147 @@ impl Offsets {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Mend {
-    /// The line that begins here is moved to the right.
+enum Fixup {
+    /// Indents the line that starts at this offset.
     Indent,
-    /// The letter here is left out.
-    Drop,
-    /// The letter here becomes a space.
-    Blank,
-    /// A space is put before the letter here.
-    Space,
+    Delete,
+    ReplaceWithSpace,
+    InsertSpace,
 }
 
-impl Mends {
-    /// The changes of the document that begins at `start`: `kubectl` cuts a file at `---` lines first,
-    /// so a comment may stick to the dashes, and a byte order mark may follow the line.
-    pub(super) fn of(text: &str, start: usize) -> Mends {
-        let own = &text[start..];
-        // Reading again and again takes no longer than reading the largest object twice.
-        let rounds = ROUNDS_MIN.max(2 * limits::OBJECT_BYTES / own.len().max(1));
-        let mut mends = Mends { rounds, ..Mends::default() };
-        if own.starts_with("---#") {
-            mends.changes.insert(start + 3, Mend::Space);
+impl SyntaxFixups {
+    /// The initial fixups for the document at `start`. `kubectl` first splits a file at `---` lines, so a
+    /// comment may directly follow the dashes, and a byte order mark may follow the line.
+    pub(super) fn for_document(text: &str, start: usize) -> SyntaxFixups {
+        let source = &text[start..];
+        // All retries together cost no more than parsing the largest object twice.
+        let retries = MIN_RETRIES.max(2 * limits::OBJECT_BYTES / source.len().max(1));
+        let mut fixups = SyntaxFixups { retries, ..SyntaxFixups::default() };
+        if source.starts_with("---#") {
+            fixups.changes.insert(start + 3, Fixup::InsertSpace);
         }
-        let second = own.find('\n').map(|end| end + 1).filter(|_| own.starts_with("---"));
-        if let Some(second) = second.filter(|at| own[*at..].starts_with('\u{feff}')) {
-            mends.changes.insert(start + second, Mend::Drop);
+        let second_line =
+            source.find('\n').map(|end| end + 1).filter(|_| source.starts_with("---"));
+        if let Some(second_line) = second_line.filter(|pos| source[*pos..].starts_with('\u{feff}'))
+        {
+            fixups.changes.insert(start + second_line, Fixup::Delete);
         }
-        mends
+        fixups
     }
 
-    /// A part of the text with its changes, and the byte in the file of each of its letters.
-    pub(super) fn copy<'t>(&self, text: &'t str, part: Span) -> (Cow<'t, str>, Offsets) {
-        let own = &text[part.start..part.end];
+    /// Returns a span of the text with the fixups applied, and its offset map.
+    pub(super) fn apply<'t>(&self, text: &'t str, part: Span) -> (Cow<'t, str>, OffsetMap) {
+        let source = &text[part.start..part.end];
         let mut runs = vec![(0, part.start, 1)];
-        if self.changes.is_empty() && own.is_ascii() {
-            return (Cow::Borrowed(own), Offsets { runs });
+        if self.changes.is_empty() && source.is_ascii() {
+            return (Cow::Borrowed(source), OffsetMap { runs });
         }
-        let (mut copy, mut count) = (String::with_capacity(own.len()), 0);
-        for (at, letter) in own.char_indices() {
-            let at = part.start + at;
-            let change = self.changes.get(&at).copied();
-            if let Some(Mend::Indent | Mend::Space) = change {
-                let spaces = if change == Some(Mend::Indent) { DEEP } else { 1 };
+        let (mut copy, mut count) = (String::with_capacity(source.len()), 0);
+        for (pos, ch) in source.char_indices() {
+            let pos = part.start + pos;
+            let change = self.changes.get(&pos).copied();
+            if let Some(Fixup::Indent | Fixup::InsertSpace) = change {
+                let spaces = if change == Some(Fixup::Indent) { EXTRA_INDENT } else { 1 };
                 copy.extend(std::iter::repeat_n(' ', spaces));
-                runs.extend([(count, at, 0), (count + spaces, at, 1)]);
+                runs.extend([(count, pos, 0), (count + spaces, pos, 1)]);
                 count += spaces;
             }
-            if change != Some(Mend::Drop) {
-                copy.push(if change == Some(Mend::Blank) { ' ' } else { letter });
+            if change != Some(Fixup::Delete) {
+                copy.push(if change == Some(Fixup::ReplaceWithSpace) { ' ' } else { ch });
                 count += 1;
             }
-            if change == Some(Mend::Drop) || !letter.is_ascii() {
-                runs.push((count, at + letter.len_utf8(), 1));
+            if change == Some(Fixup::Delete) || !ch.is_ascii() {
+                runs.push((count, pos + ch.len_utf8(), 1));
             }
         }
-        (Cow::Owned(copy), Offsets { runs })
+        (Cow::Owned(copy), OffsetMap { runs })
     }
 
-    /// Whether the reader's complaint about the letter at `at` is about something that `kubectl`
-    /// reads; then the next copy is without it, and `told` is kept.
-    pub(super) fn take(
+    /// Adds a fixup if the parser error at `pos` is about syntax that `kubectl` accepts, and returns whether
+    /// it did. May save `diagnostic` for later.
+    pub(super) fn try_add_fixup(
         &mut self,
         text: &str,
-        (info, at, in_flow): (&str, usize, bool),
-        told: &Diagnostic,
+        (info, pos, in_flow): (&str, usize, bool),
+        diagnostic: &Diagnostic,
     ) -> bool {
-        let Some(rounds) = self.rounds.checked_sub(1) else { return false };
-        self.rounds = rounds;
+        let Some(retries) = self.retries.checked_sub(1) else { return false };
+        self.retries = retries;
         let before = self.changes.len();
         let quoted = ["invalid indentation in quoted", "tab cannot be used", "unknown escape"];
         let brackets = info == "invalid indentation" || info.contains("in flow construct");
-        if quoted.iter().any(|words| info.contains(words)) {
-            self.quoted(text, at, info.contains("escape"));
+        if quoted.iter().any(|pattern| info.contains(pattern)) {
+            self.fix_quoted_scalar(text, pos, info.contains("escape"));
         } else if brackets || info.contains("tabs disallowed within") && in_flow {
-            let end = self.flow(text, at);
-            self.told.push((Span::new(at, end), told.clone()));
-        } else if info.contains("':' must be followed") && text[..at].ends_with('\t') {
-            self.changes.insert(at - 1, Mend::Blank);
-        } else if info.contains("comments must be separated") && text[at..].starts_with('#') {
-            self.changes.insert(at, Mend::Space);
+            let end = self.indent_flow_lines(text, pos);
+            self.deferred_errors.push((Span::new(pos, end), diagnostic.clone()));
+        } else if info.contains("':' must be followed") && text[..pos].ends_with('\t') {
+            self.changes.insert(pos - 1, Fixup::ReplaceWithSpace);
+        } else if info.contains("comments must be separated") && text[pos..].starts_with('#') {
+            self.changes.insert(pos, Fixup::InsertSpace);
         }
         self.changes.len() > before
     }
 
-    /// The lines from the one with `at` on, as far as they surely stand inside brackets; returns
-    /// where those close.
-    fn flow(&mut self, text: &str, at: usize) -> usize {
-        let line = text[..at].rfind('\n').map_or(0, |end| end + 1);
-        self.changes.insert(line, Mend::Indent);
+    /// Indents the lines from `pos` to the closing bracket, and returns that bracket's offset.
+    fn indent_flow_lines(&mut self, text: &str, pos: usize) -> usize {
+        let line = text[..pos].rfind('\n').map_or(0, |end| end + 1);
+        self.changes.insert(line, Fixup::Indent);
         let mut depth = 0_usize;
-        let mut letters = text[at..].char_indices().peekable();
-        // What was before the present letter: words hold quotes and `#` that open nothing.
+        let mut chars = text[pos..].char_indices().peekable();
+        // The previous character. Quotes and `#` have no special meaning inside a word.
         let mut last = ' ';
-        while let Some((offset, letter)) = letters.next() {
+        while let Some((offset, ch)) = chars.next() {
             let opens = last.is_whitespace() || "[{,:".contains(last);
-            match letter {
+            match ch {
                 '[' | '{' => depth += 1,
                 ']' | '}' => match depth.checked_sub(1) {
-                    Some(less) => depth = less,
-                    None => return at + offset,
+                    Some(outer) => depth = outer,
+                    None => return pos + offset,
                 },
                 '"' | '\'' if opens => {
-                    let end = quote_end(&text[at + offset..]);
-                    while letters.next_if(|(next, _)| *next < offset + end).is_some() {}
-                    self.lines(text, Span::new(at + offset, at + offset + end));
+                    let end = quote_end(&text[pos + offset..]);
+                    while chars.next_if(|(next, _)| *next < offset + end).is_some() {}
+                    self.indent_lines(text, Span::new(pos + offset, pos + offset + end));
                 }
                 '#' if last.is_whitespace() || "[]{},".contains(last) => {
-                    while letters.next_if(|(_, next)| *next != '\n').is_some() {}
+                    while chars.next_if(|(_, next)| *next != '\n').is_some() {}
                 }
-                '\n' => self.lines(text, Span::new(at + offset, at + offset + 1)),
+                '\n' => self.indent_lines(text, Span::new(pos + offset, pos + offset + 1)),
                 _ => {}
             }
-            last = letter;
+            last = ch;
         }
         text.len()
     }
 
-    /// The later lines of the quoted text that begins at `at`, or the quotes escaped in it.
-    fn quoted(&mut self, text: &str, at: usize, escapes: bool) {
-        // The reader names the beginning, except for tabs, which stand in a later line.
-        if !text[at..].starts_with(['"', '\'']) {
-            let line = text[..at].rfind('\n').map_or(0, |end| end + 1);
-            self.changes.insert(line, Mend::Indent);
+    /// Indents the continuation lines of the quoted scalar at `pos`, or unescapes its `\'`.
+    fn fix_quoted_scalar(&mut self, text: &str, pos: usize, escapes: bool) {
+        // The parser reports the start of the scalar, except for tabs, which are on a later line.
+        if !text[pos..].starts_with(['"', '\'']) {
+            let line = text[..pos].rfind('\n').map_or(0, |end| end + 1);
+            self.changes.insert(line, Fixup::Indent);
             return;
         }
-        let end = at + quote_end(&text[at..]);
+        let end = pos + quote_end(&text[pos..]);
         if !escapes {
-            return self.lines(text, Span::new(at, end));
+            return self.indent_lines(text, Span::new(pos, end));
         }
         let mut escaped = false;
-        for (offset, letter) in text[at..end].char_indices() {
-            if escaped && letter == '\'' {
-                self.changes.insert(at + offset - 1, Mend::Drop);
+        for (offset, ch) in text[pos..end].char_indices() {
+            if escaped && ch == '\'' {
+                self.changes.insert(pos + offset - 1, Fixup::Delete);
             }
-            escaped = letter == '\\' && !escaped;
+            escaped = ch == '\\' && !escaped;
         }
     }
 
-    /// Moves every line that begins within the span; a line that separates documents stays.
-    fn lines(&mut self, text: &str, span: Span) {
+    /// Indents every line that starts within the span, except document separators.
+    fn indent_lines(&mut self, text: &str, span: Span) {
         let ends = text[span.start..span.end].match_indices('\n');
         let starts = ends.map(|(end, _)| span.start + end + 1);
         let starts = starts.filter(|start| *start < text.len() && !is_separator(&text[*start..]));
-        self.changes.extend(starts.map(|start| (start, Mend::Indent)));
+        self.changes.extend(starts.map(|start| (start, Fixup::Indent)));
     }
 }
 
@@ -196,20 +194,20 @@ fn is_separator(text: &str) -> bool {
     ["---", "..."].iter().any(|line| text.starts_with(line))
 }
 
-/// The length of the quoted text at the start, with both quotes; all of it when none closes.
+/// The length of the leading quoted string, including quotes, or of all of `text` if it is unterminated.
 fn quote_end(text: &str) -> usize {
     let quote = text.chars().next().unwrap_or('"');
-    let mut letters = text.char_indices().skip(1).peekable();
-    while let Some((at, letter)) = letters.next() {
+    let mut chars = text.char_indices().skip(1).peekable();
+    while let Some((pos, ch)) = chars.next() {
         let escapes = if quote == '"' {
-            letter == '\\'
+            ch == '\\'
         } else {
-            letter == quote && letters.peek().is_some_and(|(_, next)| *next == quote)
+            ch == quote && chars.peek().is_some_and(|(_, next)| *next == quote)
         };
         if escapes {
-            letters.next();
-        } else if letter == quote {
-            return at + 1;
+            chars.next();
+        } else if ch == quote {
+            return pos + 1;
         }
     }
     text.len()

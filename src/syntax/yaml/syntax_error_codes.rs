@@ -2,11 +2,10 @@
 
 use crate::texts::diagnostics::{CodeText, yaml_syntax};
 
-/// The code for a complaint of the YAML reader.
+/// The diagnostic code for a YAML parser error.
 ///
-/// The reader's wording is matched by its telling words; what is not recognised becomes the
-/// general code, which quotes the wording.
-pub(super) fn code(info: &str) -> &'static CodeText {
+/// Messages are matched by keyword. Unrecognized ones get the generic code, which quotes the message.
+pub(super) fn code_for_parser_error(info: &str) -> &'static CodeText {
     let rules: [(&[&str], &'static CodeText); 7] = [
         (&[" tab", "tab ", "tabs "], &yaml_syntax::YAML_TAB),
         (&["unknown anchor"], &yaml_syntax::YAML_UNKNOWN_ANCHOR),
@@ -34,6 +33,9 @@ pub(super) fn code(info: &str) -> &'static CodeText {
             &yaml_syntax::YAML_INDENT,
         ),
     ];
-    let hit = |words: &[&str]| words.iter().any(|word| info.contains(word));
-    rules.iter().find(|(words, _)| hit(words)).map_or(&yaml_syntax::YAML_SYNTAX, |(_, code)| code)
+    let matches = |keywords: &[&str]| keywords.iter().any(|keyword| info.contains(keyword));
+    rules
+        .iter()
+        .find(|(keywords, _)| matches(keywords))
+        .map_or(&yaml_syntax::YAML_SYNTAX, |(_, code)| code)
 }

@@ -1,19 +1,19 @@
-//! Looks at a manifest text without parsing it: its documents, its size, whether it is one at all.
+//! Checks before parsing: splits a text into documents, enforces size limits and detects non-manifests.
 //!
-//! Invariant: every function here takes linear time and allocates nothing per byte, so that a
-//! text beyond a limit is refused in less time than it took to read it.
+//! Invariant: every function here runs in linear time without per-byte allocation, so rejecting an oversized
+//! text is faster than reading it.
 
 use crate::diagnostic::Diagnostic;
 use crate::limits::{self, DOCUMENTS, OBJECT_BYTES};
-use crate::source::{FileId, Place, Span};
+use crate::source::{FileId, SourceLocation, Span};
 use crate::texts::diagnostics::{input, yaml_syntax};
 
-/// The parts of `text` from `start` on, cut before every `---` line as `kubectl` cuts a file.
+/// Splits `text[start..]` before every `---` line, as `kubectl` does.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/yaml/decoder.go `YAMLReader.Read`.
-pub fn documents(text: &str, start: usize) -> impl Iterator<Item = Span> {
-    let first = dashed_line(text, start);
-    let lines = std::iter::successors(first, move |line| dashed_line(text, *line));
+pub fn split_documents(text: &str, start: usize) -> impl Iterator<Item = Span> {
+    let first = find_dash_line(text, start);
+    let lines = std::iter::successors(first, move |line| find_dash_line(text, *line));
     let mut separators = lines.filter(move |line| {
         text[line + 3..].chars().next().is_none_or(|next| next.is_whitespace() || next == '#')
     });
@@ -25,18 +25,19 @@ pub fn documents(text: &str, start: usize) -> impl Iterator<Item = Span> {
     })
 }
 
-/// The first line that begins after `from` and with `---`.
-fn dashed_line(text: &str, from: usize) -> Option<usize> {
-    let (bytes, mut at) = (text.as_bytes(), from + 3);
-    // One of three dashes lies on every third byte; a general search takes several times as long.
-    while at < bytes.len() {
-        if bytes[at] == b'-' && (bytes[at - 1] == b'-' || bytes[at - 1] == b'\n') {
-            let is_it = |line: &usize| bytes[line - 1..].starts_with(b"\n---");
-            if let Some(line) = (at - 2..=at).find(is_it) {
+/// The offset of the first line after `from` that starts with `---`.
+fn find_dash_line(text: &str, from: usize) -> Option<usize> {
+    let (bytes, mut pos) = (text.as_bytes(), from + 3);
+    // Checking every third byte always hits one of the dashes, and is several times faster than a substring
+    // search.
+    while pos < bytes.len() {
+        if bytes[pos] == b'-' && (bytes[pos - 1] == b'-' || bytes[pos - 1] == b'\n') {
+            let has_dashes = |line: &usize| bytes[line - 1..].starts_with(b"\n---");
+            if let Some(line) = (pos - 2..=pos).find(has_dashes) {
                 return Some(line);
             }
         }
-        at += 3;
+        pos += 3;
     }
     None
 }
@@ -51,81 +52,78 @@ fn is_blank(line: &str) -> bool {
     line.is_empty() || line.starts_with('#')
 }
 
-/// As much of a text as one object may take.
-fn head(text: &str) -> &str {
+fn truncate_to_object_limit(text: &str) -> &str {
     let end = (0..=text.len().min(OBJECT_BYTES)).rfind(|end| text.is_char_boundary(*end));
     &text[..end.unwrap_or(0)]
 }
 
-/// Whether `key` stands in the first object as a key does, in quotes or not.
+/// Whether `key` appears as a quoted or unquoted key in the first object.
 fn has_key(text: &str, key: &str) -> bool {
-    let text = head(text);
-    text.match_indices(key).any(|(at, _)| {
-        let is_word = text[..at].ends_with(|before: char| before.is_ascii_alphanumeric());
-        let is_filler = |letter: char| "\"' \t".contains(letter) || !letter.is_ascii();
-        !is_word && text[at + key.len()..].trim_start_matches(is_filler).starts_with(':')
+    let text = truncate_to_object_limit(text);
+    text.match_indices(key).any(|(pos, _)| {
+        let is_word = text[..pos].ends_with(|before: char| before.is_ascii_alphanumeric());
+        let is_filler = |ch: char| "\"' \t".contains(ch) || !ch.is_ascii();
+        !is_word && text[pos + key.len()..].trim_start_matches(is_filler).starts_with(':')
     })
 }
 
-/// Whether a text is meant as a manifest, right or wrong, or holds nothing at all.
-pub fn is_like_a_manifest(text: &str) -> bool {
+/// Whether a text is empty or appears to be a manifest, valid or not.
+pub fn looks_like_manifest(text: &str) -> bool {
     let is_empty = |line: &str| {
         is_blank(line.trim_start_matches("---")) || ["...", "null", "~"].contains(&line.trim())
     };
     has_key(text, "apiVersion")
         || has_key(text, "kind") && has_key(text, "metadata")
-        || head(text).lines().all(is_empty)
+        || truncate_to_object_limit(text).lines().all(is_empty)
 }
 
-/// The error for an object beyond the limits.
-pub(super) fn too_big(place: Place) -> Diagnostic {
-    Diagnostic::error(&yaml_syntax::YAML_TOO_BIG, place)
+pub(super) fn object_too_large_error(location: SourceLocation) -> Diagnostic {
+    Diagnostic::error(&yaml_syntax::YAML_TOO_BIG, location)
         .arg("depth", limits::DEPTH.to_string())
         .arg("values", limits::OBJECT_VALUES.to_string())
         .arg("bytes", limits::mebibytes(OBJECT_BYTES))
         .arg("aliases", limits::mebibytes(limits::ALIAS_BYTES))
 }
 
-/// The error for one document more than a file may have.
-pub(super) fn too_many(place: Place) -> Diagnostic {
-    Diagnostic::error(&input::TOO_MANY_DOCUMENTS, place).arg("most", DOCUMENTS.to_string())
+pub(super) fn too_many_documents_error(location: SourceLocation) -> Diagnostic {
+    Diagnostic::error(&input::TOO_MANY_DOCUMENTS, location).arg("most", DOCUMENTS.to_string())
 }
 
-/// Why `text` from `start` on is not worth parsing, if that can be seen without parsing it.
-pub fn refusal(text: &str, (file, start): (FileId, usize)) -> Option<Diagnostic> {
-    let place = |at: usize| Place { file, span: Span::new(at, at) };
-    if let Some(at) = oversized_object(text, start) {
-        return Some(too_big(place(at)));
+/// Returns an error if `text[start..]` exceeds a limit that can be checked without parsing.
+pub fn check_limits(text: &str, (file, start): (FileId, usize)) -> Option<Diagnostic> {
+    let location = |pos: usize| SourceLocation { file, span: Span::new(pos, pos) };
+    if let Some(pos) = find_oversized_object(text, start) {
+        return Some(object_too_large_error(location(pos)));
     }
     // A document takes at least two bytes and a line break.
     if text.len() - start < DOCUMENTS * 3 {
         return None;
     }
-    for (number, part) in documents(text, start).enumerate() {
-        let own = &text[part.start..part.end];
+    for (number, part) in split_documents(text, start).enumerate() {
+        let document = &text[part.start..part.end];
         if number == DOCUMENTS {
-            return Some(too_many(place(part.start)));
+            return Some(too_many_documents_error(location(part.start)));
         }
-        if own.len() <= OBJECT_BYTES || has_key(own, "items") {
+        if document.len() <= OBJECT_BYTES || has_key(document, "items") {
             continue;
         }
-        if !own.trim_start().starts_with('{') {
-            return Some(too_big(place(part.start)));
+        if !document.trim_start().starts_with('{') {
+            return Some(object_too_large_error(location(part.start)));
         }
         // JSON objects one after another, each at the start of a line.
-        if let Some((at, _)) = own.match_indices("\n{").nth(DOCUMENTS - 1) {
-            return Some(too_many(place(part.start + at + 1)));
+        if let Some((pos, _)) = document.match_indices("\n{").nth(DOCUMENTS - 1) {
+            return Some(too_many_documents_error(location(part.start + pos + 1)));
         }
     }
     None
 }
 
-/// Every object has `metadata`, so a long stretch without that word lies within one object. This
-/// finds it in a `List` too, and reads only the end of each stretch where all is well.
-fn oversized_object(text: &str, start: usize) -> Option<usize> {
+/// Every object has `metadata`, so a long range without that word is inside a single object. This also works
+/// in a `List`, and normally reads only the end of each range.
+fn find_oversized_object(text: &str, start: usize) -> Option<usize> {
     let mut from = start;
     while text.len() - from > OBJECT_BYTES {
-        match head(&text[from..]).rfind("metadata") {
+        match truncate_to_object_limit(&text[from..]).rfind("metadata") {
             Some(step) if step > 0 => from += step,
             Some(_) | None => return Some(from),
         }

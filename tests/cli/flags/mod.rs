@@ -5,7 +5,7 @@ use prova::kernel::Span;
 use prova::lab::build_cluster_spec;
 use prova::scenario::diagnostic::Severity;
 use prova::scenario::insert_source_entry::with_setting;
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{self, Overrides, Plan};
 use prova::texts::Lang;
 
@@ -19,7 +19,8 @@ fn load(in_file: &str, options: &[&str]) -> (Option<Plan>, Vec<String>) {
     let text = format!("(title: \"t\", cluster: (settings: {{{in_file}}}))");
     let settings = options.iter().map(|option| (*option).to_owned()).collect();
     let overrides = Overrides { settings, ..Overrides::default() };
-    let loaded = scenario::load(&["t.ron"], &overrides, &Texts::new().with("t.ron", &text));
+    let loaded =
+        scenario::load(&["t.ron"], &overrides, &InMemorySources::new().with("t.ron", &text));
     let found = loaded.diagnostics.iter().filter(|found| found.severity != Severity::Note);
     let found =
         found.map(|it| format!("{} {} {:?}", it.code.code, it.message(Lang::En), it.suggestions));
@@ -69,8 +70,11 @@ fn a_switch_without_a_value_is_on() {
 #[test]
 fn a_list_is_written_into_a_scenario_as_its_settings() {
     let text = with_setting("(title: \"t\")", "system-reserved", "cpu=1,memory=1Gi").unwrap();
-    let loaded =
-        scenario::load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", &text));
+    let loaded = scenario::load(
+        &["t.ron"],
+        &Overrides::default(),
+        &InMemorySources::new().with("t.ron", &text),
+    );
     let kubelet = Configs::of(&build_cluster_spec(&loaded.value.unwrap())).unwrap().kubelet;
     assert_eq!((kubelet.reserved_cpu_milli, kubelet.reserved_memory), (1000, 1 << 30));
 }

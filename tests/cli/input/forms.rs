@@ -37,7 +37,7 @@ fn every_encoding_gives_the_same_text() {
     ];
     for (bytes, guessed) in rows {
         let decoded = decode(bytes);
-        assert_eq!((decoded.text.as_str(), decoded.guessed), (text, guessed));
+        assert_eq!((decoded.text.as_str(), decoded.guessed_encoding), (text, guessed));
     }
     assert_eq!(decode(["ş\n".as_bytes(), b"\xfe\n"].concat()).text, "ş\nş\n");
 }

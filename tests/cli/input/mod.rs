@@ -5,7 +5,7 @@ mod forms;
 mod limits;
 
 use prova::scenario::diagnostic::Diagnostics;
-use prova::scenario::source::{FileId, SourceFile, Texts};
+use prova::scenario::source::{FileId, InMemorySources, SourceFile};
 use prova::scenario::{self, Overrides, render_diagnostics, yaml};
 use prova::texts::Lang;
 use serde_json::Value;
@@ -51,7 +51,8 @@ struct Checked {
 }
 
 fn checked(files: &[(&str, &str)]) -> Checked {
-    let texts = files.iter().fold(Texts::new(), |all, (name, text)| all.with(*name, *text));
+    let texts =
+        files.iter().fold(InMemorySources::new(), |all, (name, text)| all.with(*name, *text));
     let loaded = scenario::load(&[files[0].0], &Overrides::default(), &texts);
     let findings = loaded.diagnostics.iter().map(|it| {
         let at = loaded.files.get(it.place.file).unwrap().position(it.place.span.start);

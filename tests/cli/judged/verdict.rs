@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use prova::lab::{Assumption, Run, RunOptions, VerdictStatus, sweep};
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use serde_json::Value;
 
@@ -74,7 +74,8 @@ fn every_front_end_shows_the_same_status() {
 fn the_library_has_the_status_and_the_assumptions() {
     for (status, _, manifest) in manifests() {
         let overrides = Overrides { until: Some("40s".to_owned()), ..Overrides::default() };
-        let plan = load(&["m.yaml"], &overrides, &Texts::new().with("m.yaml", manifest)).value;
+        let plan =
+            load(&["m.yaml"], &overrides, &InMemorySources::new().with("m.yaml", manifest)).value;
         let plan = Arc::new(plan.unwrap());
         let report = Run::new(plan.clone(), RunOptions::default()).unwrap().finish();
         assert_eq!(

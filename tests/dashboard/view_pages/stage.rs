@@ -9,7 +9,7 @@ use prova::dashboard::views::VIEWS;
 use prova::kernel::{SimTime, Span};
 use prova::lab::{Run, RunOptions};
 use prova::observe::{Delivery, LoggedCall};
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use prova::texts::Lang;
 
@@ -27,7 +27,8 @@ pub(crate) fn run_of(settings: &str, steps: &str) -> Run {
         r#"(title: "t", until: "3m", cluster: (control_planes: 3, etcd: 3,
             nodes: [(name: "n", count: 1)], settings: {{{settings}}}), steps: [{steps}])"#
     );
-    let loaded = load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text));
+    let loaded =
+        load(&["t.ron"], &Overrides::default(), &InMemorySources::new().with("t.ron", text));
     let found = format!("{:?}", loaded.diagnostics);
     Run::new(Arc::new(loaded.value.expect(&found)), RunOptions::default()).expect("a checked plan")
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use prova::kernel::SimTime;
 use prova::lab::{ExpectationOutcome, Run, RunOptions, measure};
 use prova::scenario::load::Loaded;
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 
 const ALONE: &str = "control_planes: 0, etcd: 5, nodes: []";
@@ -23,7 +23,7 @@ fn loaded(cluster: &str, steps: &str, expect: &str) -> Loaded<Plan> {
     let text = format!(
         r#"(title: "t", until: "36s", cluster: ({cluster}), steps: [{steps}], expect: [{expect}])"#
     );
-    load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text))
+    load(&["t.ron"], &Overrides::default(), &InMemorySources::new().with("t.ron", text))
 }
 
 fn played(loaded: Loaded<Plan>, seed: u64) -> Run {
@@ -77,7 +77,7 @@ fn lease_reads_stay_fresh_when_the_followers_of_a_lost_leader_restart() {
 #[test]
 fn an_expectation_breaks_at_the_moment_of_a_second_vote() {
     let text = include_str!("../../../scenarios/bugs/vote-not-persisted.ron");
-    let plan = load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text));
+    let plan = load(&["t.ron"], &Overrides::default(), &InMemorySources::new().with("t.ron", text));
     let seed = plan.value.as_ref().expect("a plan").seed;
     let run = played(plan, seed);
     let at = run.broken_properties()[0].at;

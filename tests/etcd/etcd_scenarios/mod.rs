@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use prova::lab::{Run, RunOptions};
 use prova::observe::FactKind;
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use prova::wire::Note;
 
@@ -32,7 +32,8 @@ fn play(members: u32, settings: &str, steps: &[(u32, &str)]) -> Story {
             external_etcd: true, nodes: [(name: "n1")], settings: {{{settings}}}))"#,
         steps.join(", ")
     );
-    let loaded = load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text));
+    let loaded =
+        load(&["t.ron"], &Overrides::default(), &InMemorySources::new().with("t.ron", text));
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
     let options = RunOptions { seed: Some(1), observe: true };
     let mut run = Run::new(Arc::new(plan), options).expect("a checked plan is built");

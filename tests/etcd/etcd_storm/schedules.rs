@@ -5,7 +5,7 @@ use std::sync::Arc;
 use prova::kernel::Span;
 use prova::lab::{Run, RunOptions};
 use prova::observe::FactKind;
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use prova::wire::Note;
 
@@ -23,7 +23,8 @@ fn runs(members: u32, steps: &[(&str, &str)], expect: &str) -> Vec<Run> {
             cluster: (control_planes: 1, etcd: {members}, external_etcd: true, nodes: [(name: "n1")]))"#,
         steps.join(", ")
     );
-    let loaded = load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text));
+    let loaded =
+        load(&["t.ron"], &Overrides::default(), &InMemorySources::new().with("t.ron", text));
     let recovers_in_vain =
         loaded.diagnostics.iter().any(|it| format!("{it:?}").contains("\"recover\""));
     assert!(

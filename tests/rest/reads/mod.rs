@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use prova::kernel::SimTime;
 use prova::lab::{Run, RunOptions};
-use prova::scenario::source::Texts;
+use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use prova_protocol::message::{Request, Response};
 use prova_rest::{Handled, ResponseStream, RestContext, handle};
@@ -35,7 +35,7 @@ impl Cluster {
             r#"(title: "reads", until: "5m", cluster: ({cluster}), apply: ["objects.yaml"],
                 steps: [(at: "10s", do: apply("gear.yaml")), {steps}])"#
         );
-        let texts = Texts::new()
+        let texts = InMemorySources::new()
             .with("reads.ron", scenario)
             .with("objects.yaml", include_str!("objects.yaml"))
             .with("gear.yaml", include_str!("gear.yaml"))

@@ -15,7 +15,7 @@ use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::load::LoadedDump;
-use crate::scenario::normalize_windows_paths::portable;
+use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::{Sources as _, join};
 use crate::texts::ask::Command;
 
@@ -61,7 +61,7 @@ impl ScenarioSaver {
             .map_err(|error| write_error(folder)(error).report(screen))?;
         let (paths, stems) = (OrderedMap::new(), OrderedSet::new());
         let mut saver = ScenarioSaver {
-            folder: portable(folder).trim_end_matches('/').to_owned(),
+            folder: normalize_path(folder).trim_end_matches('/').to_owned(),
             paths,
             stems,
         };
@@ -85,13 +85,13 @@ impl ScenarioSaver {
         let shared = from.components().zip(to.components()).take_while(|(a, b)| a == b).count();
         let up = from.components().skip(shared).map(|_| Component::ParentDir);
         let relative: PathBuf = up.chain(to.components().skip(shared)).collect();
-        let relative = portable(&relative.to_string_lossy());
+        let relative = normalize_path(&relative.to_string_lossy());
         let resolved =
             Path::new(&join(&format!("{}/x.ron", self.folder), &relative)).canonicalize();
         Ok(if resolved.is_ok_and(|path| path == to) {
             relative
         } else {
-            portable(&to.to_string_lossy())
+            normalize_path(&to.to_string_lossy())
         })
     }
 

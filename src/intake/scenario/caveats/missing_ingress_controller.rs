@@ -73,7 +73,7 @@ pub(super) fn has_backend(rules: &Value, service: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use crate::scenario::load::{Overrides, load};
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
 
     #[test]
     fn ingress_without_controller_makes_external_requests_inconclusive() {
@@ -92,7 +92,11 @@ spec: {{defaultBackend: {{service: {{name: web, port: {{number: 80}}}}}}}}
 "#)], traffic: [(name: "c", service: "web", {from} rate: constant(1))],
 expect: [requests(traffic: "c", lost_at_most: 0)])"##
             );
-            let loaded = load(&["a.ron"], &Overrides::default(), &Texts::new().with("a.ron", text));
+            let loaded = load(
+                &["a.ron"],
+                &Overrides::default(),
+                &InMemorySources::new().with("a.ron", text),
+            );
             let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
             plan.is_open(&plan.expect[0].value, true)
         };

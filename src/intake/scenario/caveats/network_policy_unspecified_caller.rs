@@ -73,7 +73,7 @@ pub(super) fn awaited_services(
 
 #[cfg(test)]
 mod tests {
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
     use crate::scenario::{Overrides, load};
 
     #[test]
@@ -98,7 +98,11 @@ spec: {{podSelector: {{}}, ingress: {policy}}}
 "#)], traffic: [(name: "c", service: "web", {from} rate: constant(1))],
 expect: [requests(traffic: "c", lost_at_most: 0)])"##
             );
-            let loaded = load(&["a.ron"], &Overrides::default(), &Texts::new().with("a.ron", text));
+            let loaded = load(
+                &["a.ron"],
+                &Overrides::default(),
+                &InMemorySources::new().with("a.ron", text),
+            );
             let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
             plan.is_open(&plan.expect[0].value, true)
         };

@@ -8,7 +8,7 @@ use crate::api::{Kind, Object, PodSpec};
 use crate::programs::Catalog;
 use crate::programs::rules::default_user;
 use crate::scenario::manifest::Manifest;
-use crate::scenario::syntax_tree::Node;
+use crate::scenario::syntax_tree::SyntaxNode;
 use crate::wire::cri::ContainerIndex;
 
 /// Fields that need something external before a container can start: a profile on the node, or a signed
@@ -25,7 +25,7 @@ const FLEX_DRIVER_DIR: &str = "kubelet-plugins/volume/exec";
 
 /// Caveats for pods that depend on something outside the manifests.
 pub(super) fn prerequisite_caveats(manifests: &[&Manifest]) -> Vec<Caveat> {
-    fn has_field(node: &Node, field: &str) -> bool {
+    fn has_field(node: &SyntaxNode, field: &str) -> bool {
         let mut entries = node.entries().iter();
         entries.any(|entry| entry.key == field || has_field(&entry.value, field))
             || node.items().iter().any(|item| has_field(item, field))

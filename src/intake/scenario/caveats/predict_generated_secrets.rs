@@ -14,7 +14,7 @@ use crate::programs::models::secret_creating_commands::{
 };
 use crate::programs::{Catalog, ProgramModel};
 use crate::scenario::manifest::{Manifest, ManifestObject};
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 
 const PLACEHOLDER_DATA: &str = "made";
 
@@ -127,7 +127,7 @@ fn cert_manager_secrets(
     let issuers = of_kind("Issuer").chain(of_kind("ClusterIssuer")).filter(is_self_contained);
     let issuers: OrderedSet<(&str, String, String)> = issuers.map(key).collect();
     let secret = |cert: &&ManifestObject| {
-        let text = |path: &[&str]| cert.node.at(path).and_then(Node::text).map(str::to_owned);
+        let text = |path: &[&str]| cert.node.at(path).and_then(SyntaxNode::text).map(str::to_owned);
         let namespace = cert.object.meta().namespace.to_string();
         let issuer = text(&["spec", "issuerRef", "name"])?;
         let is_shared = text(&["spec", "issuerRef", "kind"]).as_deref() == Some("ClusterIssuer");
@@ -209,13 +209,14 @@ fn creates_secret(object: &Object, name: &str, itself: bool) -> bool {
 }
 
 /// Collects the Secret keys that a pod references.
-fn collect_secret_keys(node: &Node, secret: &str, found: &mut OrderedSet<String>) {
+fn collect_secret_keys(node: &SyntaxNode, secret: &str, found: &mut OrderedSet<String>) {
     for entry in node.entries() {
         let value = &entry.value;
-        let named = value.get("name").or_else(|| value.get("secretName")).and_then(Node::text);
+        let named =
+            value.get("name").or_else(|| value.get("secretName")).and_then(SyntaxNode::text);
         if named == Some(secret) && value.value != Value::Null {
-            found.extend(value.get("key").and_then(Node::text).map(str::to_owned));
-            let items = value.get("items").map(Node::items).unwrap_or_default();
+            found.extend(value.get("key").and_then(SyntaxNode::text).map(str::to_owned));
+            let items = value.get("items").map(SyntaxNode::items).unwrap_or_default();
             let keys = items.iter().filter_map(|item| item.get("key")?.text());
             found.extend(keys.map(str::to_owned));
         }
@@ -228,7 +229,7 @@ fn collect_secret_keys(node: &Node, secret: &str, found: &mut OrderedSet<String>
 mod tests {
     use super::*;
     use crate::scenario::load::manifests;
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
 
     const CONTOUR: &str = r"
 apiVersion: rbac.authorization.k8s.io/v1
@@ -263,7 +264,8 @@ spec:
     #[test]
     fn known_command_generates_secrets_only_with_permission() {
         let generated = |account: &str| -> Vec<String> {
-            let sources = Texts::new().with("a.yaml", CONTOUR.replace("ACCOUNT", account));
+            let sources =
+                InMemorySources::new().with("a.yaml", CONTOUR.replace("ACCOUNT", account));
             let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
             generated_secrets(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
                 .into_iter()
@@ -306,7 +308,8 @@ spec:
     #[test]
     fn cert_manager_generates_secrets_for_self_signed_issuers() {
         let generated = |issuer: &str| {
-            let sources = Texts::new().with("a.yaml", CERTIFICATE.replace("ISSUER", issuer));
+            let sources =
+                InMemorySources::new().with("a.yaml", CERTIFICATE.replace("ISSUER", issuer));
             let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
             generated_secrets(Catalog::built_in(), &read.iter().collect::<Vec<_>>()).len()
         };

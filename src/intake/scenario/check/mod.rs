@@ -34,7 +34,7 @@ use crate::api::Kind;
 use crate::kernel::OrderedSet;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::source::{FileId, Place, Span};
+use crate::scenario::source::{FileId, SourceLocation, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::CodeText;
 use crate::texts::diagnostics::{component_flags, contradictions as physics};
@@ -82,8 +82,8 @@ pub struct ScenarioChecker<'w> {
 }
 
 impl ScenarioChecker<'_> {
-    pub(crate) fn location(&self, span: Span) -> Place {
-        Place { file: self.file, span }
+    pub(crate) fn location(&self, span: Span) -> SourceLocation {
+        SourceLocation { file: self.file, span }
     }
 
     pub(crate) fn push(&mut self, diagnostic: Diagnostic) {

@@ -8,7 +8,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::schema::Cluster;
-use crate::scenario::source::Place;
+use crate::scenario::source::SourceLocation;
 use crate::texts::diagnostics::webhooks as texts;
 
 /// The variables available in a webhook expression.
@@ -28,7 +28,7 @@ pub(crate) fn check_webhooks(
             names.iter().map(String::as_str).filter(|name| !is_configured(name)).collect();
         if !unconfigured.is_empty() {
             let kind = item.node.get("kind").map_or(item.place.span, |node| node.span);
-            let location = Place { span: kind, ..item.place };
+            let location = SourceLocation { span: kind, ..item.place };
             let diagnostic = Diagnostic::note(&texts::WEBHOOK_ASSUMED_TO_ALLOW, location);
             check.push(diagnostic.arg("names", unconfigured.join(", ")));
         }

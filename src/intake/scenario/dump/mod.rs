@@ -41,9 +41,9 @@ use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::schema::{Cluster, Scalar};
 use crate::scenario::settings;
-use crate::scenario::source::{FileId, Files, Place, Span};
+use crate::scenario::source::{FileId, SourceFiles, SourceLocation, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::texts::diagnostics::cluster_dump as texts;
 
 use fill_missing_fields::FieldFiller;
@@ -127,8 +127,8 @@ impl ClusterDump {
                 && !matches!(object.kind(), Kind::Custom(_))
         };
         let objects = self.snapshot.objects.iter().filter(is_included).map(|object| {
-            let node = Node { id: 0, span: Span::default(), value: Value::Null };
-            ManifestObject { object: object.clone(), place: Place::default(), node }
+            let node = SyntaxNode { id: 0, span: Span::default(), value: Value::Null };
+            ManifestObject { object: object.clone(), place: SourceLocation::default(), node }
         });
         Manifest { objects: objects.collect(), ..Manifest::default() }
     }
@@ -145,13 +145,14 @@ pub(crate) struct DumpImport {
 ///
 /// `progress` receives the completed and total units of work.
 pub(crate) fn read_dump(
-    (files, ids): (&mut Files, &[FileId]),
+    (files, ids): (&mut SourceFiles, &[FileId]),
     diagnostics: &mut Diagnostics,
     progress: &dyn Fn(u64, u64),
 ) -> DumpImport {
     let (mut all, mut redacted_files, mut redacted) = (Vec::new(), Vec::new(), 0);
     let (mut known, mut files_to_apply) = (OrderedSet::new(), Vec::new());
-    let size = |files: &Files, id: FileId| files.get(id).map_or(0, |file| file.text.len() as u64);
+    let size =
+        |files: &SourceFiles, id: FileId| files.get(id).map_or(0, |file| file.text.len() as u64);
     // Reading and converting take about equally long.
     let (mut done, half) = (0, ids.iter().map(|id| size(files, *id)).sum::<u64>());
     for id in ids {
@@ -167,7 +168,8 @@ pub(crate) fn read_dump(
         }
         all.append(&mut objects);
     }
-    let location = Place { file: ids.first().copied().unwrap_or_default(), span: Span::default() };
+    let location =
+        SourceLocation { file: ids.first().copied().unwrap_or_default(), span: Span::default() };
     report_redacted(redacted, location, diagnostics);
     let mut shift = TimestampShift::new(all.iter().map(|object| &object.timestamps));
     let count = all.len() as u64;
@@ -199,7 +201,7 @@ pub(crate) fn read_dump(
 fn convert(
     all: Vec<RawObject>,
     shift: &mut TimestampShift,
-    (location, diagnostics): (Place, &mut Diagnostics),
+    (location, diagnostics): (SourceLocation, &mut Diagnostics),
     progress: &dyn Fn(u64),
 ) -> (Vec<Object>, BehaviorCollector) {
     let (mut filler, mut observed) = (FieldFiller::new(&all), BehaviorCollector::default());
@@ -237,7 +239,11 @@ fn convert(
     )
 }
 
-pub(crate) fn report_redacted(count: usize, location: Place, diagnostics: &mut Diagnostics) {
+pub(crate) fn report_redacted(
+    count: usize,
+    location: SourceLocation,
+    diagnostics: &mut Diagnostics,
+) {
     if count > 0 {
         let note = Diagnostic::note(&texts::VALUES_DROPPED, location);
         diagnostics.push(note.arg("count", count.to_string()));
@@ -247,7 +253,7 @@ pub(crate) fn report_redacted(count: usize, location: Place, diagnostics: &mut D
 /// Warns of Nodes for which no kubelet reports.
 pub(crate) fn warn_without_kubelet(
     names: &[String],
-    location: Place,
+    location: SourceLocation,
     diagnostics: &mut Diagnostics,
 ) {
     if !names.is_empty() {

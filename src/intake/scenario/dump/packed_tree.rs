@@ -5,7 +5,7 @@
 
 use serde_json::{Map, Value as Json};
 
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 
 /// A scalar, or the header of a string or collection with its length.
 #[derive(Clone, Copy, Debug)]
@@ -36,7 +36,7 @@ fn to_u32(count: usize) -> u32 {
 }
 
 impl PackedTree {
-    pub(super) fn from_node(node: &Node) -> PackedTree {
+    pub(super) fn from_node(node: &SyntaxNode) -> PackedTree {
         let mut packed = PackedTree::default();
         packed.push(node);
         packed.tokens.shrink_to_fit();
@@ -44,7 +44,7 @@ impl PackedTree {
         packed
     }
 
-    /// The same as [`Node::json`] of the tree.
+    /// The same as [`SyntaxNode::json`] of the tree.
     pub(super) fn json(&self) -> Json {
         Cursor { tokens: &self.tokens, texts: &self.texts, others: &self.others }.value()
     }
@@ -54,7 +54,7 @@ impl PackedTree {
         self.texts.push_str(text);
     }
 
-    fn push(&mut self, node: &Node) {
+    fn push(&mut self, node: &SyntaxNode) {
         match &node.value {
             Value::Str(text) => self.push_text(text),
             Value::Map(entries) => {

@@ -3,13 +3,13 @@
 use super::redact_secrets::{self, RedactionResult, SecretSpan};
 use super::syntax_tree_to_json::{self, RawObject};
 use crate::scenario::diagnostic::Diagnostics;
-use crate::scenario::source::{FileId, Files, SourceFile};
-use crate::scenario::syntax_tree::{Entry, Node};
-use crate::scenario::yaml::{self, Piece};
+use crate::scenario::source::{FileId, SourceFile, SourceFiles};
+use crate::scenario::syntax_tree::{MapEntry, SyntaxNode};
+use crate::scenario::yaml::{self, DocumentPart};
 
 /// Returns the objects and a redaction summary. `progress` receives the number of bytes read.
 pub(super) fn read(
-    (files, id): (&mut Files, FileId),
+    (files, id): (&mut SourceFiles, FileId),
     diagnostics: &mut Diagnostics,
     progress: &dyn Fn(usize),
 ) -> (Vec<RawObject>, RedactionResult) {
@@ -27,12 +27,12 @@ pub(super) fn read(
 /// Drops the tree of each object as soon as it is read; `None` if the text must be read as a whole.
 fn read_streaming(file: &SourceFile, progress: &dyn Fn(usize)) -> Option<ObjectCollector> {
     let mut collected = ObjectCollector::default();
-    yaml::read_pieces(file, &mut |piece| {
-        let (Piece::Item(_, node) | Piece::Document(node)) = &piece;
+    yaml::read_streaming(file, &mut |piece| {
+        let (DocumentPart::Item(_, node) | DocumentPart::Document(node)) = &piece;
         progress(node.span.end);
         match piece {
-            Piece::Item(head, item) => collected.add_item(head, item),
-            Piece::Document(root) => collected.add_document(root),
+            DocumentPart::Item(head, item) => collected.add_item(head, item),
+            DocumentPart::Document(root) => collected.add_document(root),
         }
     })?;
     Some(collected)
@@ -47,13 +47,13 @@ struct ObjectCollector {
 }
 
 impl ObjectCollector {
-    fn add_item(&mut self, head: &[Entry], mut item: Node) -> Option<()> {
+    fn add_item(&mut self, head: &[MapEntry], mut item: SyntaxNode) -> Option<()> {
         // Looking through a long head for every item would take quadratic time.
         const HEAD_MAX: usize = 16;
         (head.len() <= HEAD_MAX).then_some(())?;
         let field = |name: &str| head.iter().find(|entry| entry.key == name)?.value.text();
         let (version, kind) = (field("apiVersion"), field("kind"));
-        if item.get("kind").and_then(Node::text).is_none() {
+        if item.get("kind").and_then(SyntaxNode::text).is_none() {
             // The item's kind comes from the list, which may state it only after the items.
             version.and(kind)?;
         }
@@ -64,8 +64,8 @@ impl ObjectCollector {
         Some(())
     }
 
-    fn add_document(&mut self, mut root: Node) -> Option<()> {
-        let kind = root.get("kind").and_then(Node::text);
+    fn add_document(&mut self, mut root: SyntaxNode) -> Option<()> {
+        let kind = root.get("kind").and_then(SyntaxNode::text);
         if std::mem::take(&mut self.kind_was_unknown) && kind == Some(redact_secrets::SECRET_LIST) {
             return None;
         }

@@ -5,9 +5,9 @@
 use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
-use crate::scenario::source::{FileId, Files, Span};
-use crate::scenario::syntax_tree::{Entry, Node, Value};
-use crate::scenario::yaml::{self, Document};
+use crate::scenario::source::{FileId, SourceFiles, Span};
+use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
+use crate::scenario::yaml::{self, YamlDocument};
 
 /// Marks annotations that hold a compressed copy of an object.
 const GZIP_BASE64_PREFIX: &str = "H4sI";
@@ -28,7 +28,7 @@ pub(crate) struct RedactionResult {
 
 /// Reads an exported file and replaces its source with a redacted copy.
 pub(crate) fn read(
-    files: &mut Files,
+    files: &mut SourceFiles,
     id: FileId,
     diagnostics: &mut Diagnostics,
 ) -> RedactionResult {
@@ -39,10 +39,10 @@ pub(crate) fn read(
 ///
 /// Secrets cannot be located in a file with syntax errors, so all of it is blanked.
 pub(super) fn read_documents(
-    files: &mut Files,
+    files: &mut SourceFiles,
     id: FileId,
     diagnostics: &mut Diagnostics,
-) -> (Vec<Document>, RedactionResult) {
+) -> (Vec<YamlDocument>, RedactionResult) {
     let Some(file) = files.get(id).cloned() else { return Default::default() };
     let mut local = Diagnostics::new();
     let mut documents = yaml::read(&file, (id, file.whole()), &mut local);
@@ -58,7 +58,7 @@ pub(super) fn read_documents(
 }
 
 pub(super) fn redact_source(
-    files: &mut Files,
+    files: &mut SourceFiles,
     id: FileId,
     secrets: &[SecretSpan],
 ) -> RedactionResult {
@@ -113,7 +113,7 @@ pub(crate) fn has_server_metadata(text: &str) -> bool {
 }
 
 /// Redacts the secrets in a tree and records their spans.
-pub(super) fn redact_tree(node: &mut Node, spans: &mut Vec<SecretSpan>) {
+pub(super) fn redact_tree(node: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
     if let Value::Seq(items) = &mut node.value {
         items.iter_mut().for_each(|item| redact_tree(item, spans));
     }
@@ -121,7 +121,7 @@ pub(super) fn redact_tree(node: &mut Node, spans: &mut Vec<SecretSpan>) {
     let kind = entries.iter().find(|entry| matches!(entry.key.as_bytes(), b"kind"));
     let kind = kind.and_then(|entry| entry.value.text());
     let (secret, secrets) = (kind == Some("Secret"), kind == Some(SECRET_LIST));
-    for Entry { key, value, .. } in entries {
+    for MapEntry { key, value, .. } in entries {
         match key.as_str() {
             // A probe's headers may contain an auth token.
             "env" | "httpHeaders" => redact_env(value, spans),
@@ -135,13 +135,13 @@ pub(super) fn redact_tree(node: &mut Node, spans: &mut Vec<SecretSpan>) {
     }
 }
 
-fn redact_secret_list(node: &mut Node, spans: &mut Vec<SecretSpan>) {
+fn redact_secret_list(node: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
     let Value::Seq(items) = &mut node.value else { return };
     items.iter_mut().for_each(|item| redact_list_item(SECRET_LIST, item, spans));
 }
 
 /// Items of a `SecretList` are treated as Secrets even without a `kind`.
-pub(super) fn redact_list_item(list: &str, item: &mut Node, spans: &mut Vec<SecretSpan>) {
+pub(super) fn redact_list_item(list: &str, item: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
     redact_tree(item, spans);
     let (SECRET_LIST, Value::Map(entries)) = (list, &mut item.value) else { return };
     for entry in entries.iter_mut().filter(|entry| entry.key == "data") {
@@ -150,7 +150,7 @@ pub(super) fn redact_list_item(list: &str, item: &mut Node, spans: &mut Vec<Secr
 }
 
 /// Accepts a list of variables or, as in some custom resources, a map.
-fn redact_env(node: &mut Node, spans: &mut Vec<SecretSpan>) {
+fn redact_env(node: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
     if let Value::Map(_) = &node.value {
         return redact_values(node, (true, &mut *spans));
     }
@@ -159,7 +159,7 @@ fn redact_env(node: &mut Node, spans: &mut Vec<SecretSpan>) {
 }
 
 /// Removes annotations that are redundant copies of the whole object.
-fn redact_annotations(node: &mut Node, spans: &mut Vec<SecretSpan>) {
+fn redact_annotations(node: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
     let Value::Map(entries) = &mut node.value else { return };
     entries.retain_mut(|entry| {
         let text = entry.value.text().unwrap_or_default();
@@ -173,19 +173,19 @@ fn redact_annotations(node: &mut Node, spans: &mut Vec<SecretSpan>) {
     });
 }
 
-fn redact_values(node: &mut Node, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
+fn redact_values(node: &mut SyntaxNode, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
     let Value::Map(entries) = &mut node.value else { return };
     entries.iter_mut().for_each(|entry| redact_value(&mut entry.value, (is_read, &mut *spans)));
 }
 
-fn redact_field(node: &mut Node, name: &str, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
+fn redact_field(node: &mut SyntaxNode, name: &str, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
     let Value::Map(entries) = &mut node.value else { return };
     for entry in entries.iter_mut().filter(|entry| entry.key == name) {
         redact_value(&mut entry.value, (is_read, &mut *spans));
     }
 }
 
-fn redact_value(node: &mut Node, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
+fn redact_value(node: &mut SyntaxNode, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
     if !matches!(&node.value, Value::Null) && !matches!(node.text(), Some("" | REDACTED_VALUE)) {
         spans.push((node.span, is_read));
         node.value = Value::Str(if is_read { REDACTED_VALUE } else { "" }.to_owned());
@@ -220,7 +220,7 @@ mod tests {
 
     /// The redacted text and the number of redacted values.
     fn redact(text: &str) -> (String, usize) {
-        let (mut files, mut diagnostics) = (Files::new(), Diagnostics::new());
+        let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
         let id = files.add("dump.yaml", text);
         let result = read(&mut files, id, &mut diagnostics);
         assert!(!diagnostics.has_errors(), "{text}");
@@ -265,7 +265,7 @@ mod tests {
     #[test]
     fn unparsable_file_is_blanked_entirely() {
         for text in ["env:\n- value: \"gizli", "env:\n- value: gizli: gizli\n", "a: !gizli b\n"] {
-            let (mut files, mut diagnostics) = (Files::new(), Diagnostics::new());
+            let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
             let id = files.add("dump.yaml", text);
             assert!(
                 read(&mut files, id, &mut diagnostics).is_broken && diagnostics.has_errors(),

@@ -10,7 +10,7 @@ use serde_json::Value as Json;
 use crate::api::Time;
 use crate::cluster::WallClock;
 use crate::kernel::{OrderedMap, SimTime};
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::wire::setting_definition::SettingValue as _;
 
 /// The maximum spacing of compressed past timestamps.
@@ -49,13 +49,13 @@ impl Timestamps {
     }
 
     /// Like `from_json`, without converting the tree.
-    pub(super) fn from_tree(node: &Node) -> Timestamps {
+    pub(super) fn from_tree(node: &SyntaxNode) -> Timestamps {
         let mut timestamps = Timestamps::default();
         timestamps.search("", node);
         timestamps
     }
 
-    fn search(&mut self, key: &str, node: &Node) {
+    fn search(&mut self, key: &str, node: &SyntaxNode) {
         if let Value::Str(text) = &node.value {
             if may_be_timestamp(text) {
                 self.add(key, text);

@@ -7,7 +7,7 @@ use super::packed_tree::PackedTree;
 use super::shift_timestamps::Timestamps;
 use crate::api::{Kind, Uid};
 use crate::kernel::fnv;
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 
 const IGNORED_METADATA: [&str; 3] = ["managedFields", "resourceVersion", "selfLink"];
 
@@ -44,17 +44,17 @@ impl RawObject {
     }
 }
 
-fn text<'n>(node: &'n Node, path: &[&str]) -> Option<&'n str> {
+fn text<'n>(node: &'n SyntaxNode, path: &[&str]) -> Option<&'n str> {
     node.at(path)?.text()
 }
 
-fn field_mut<'n>(node: &'n mut Node, name: &str) -> Option<&'n mut Value> {
+fn field_mut<'n>(node: &'n mut SyntaxNode, name: &str) -> Option<&'n mut Value> {
     let Value::Map(entries) = &mut node.value else { return None };
     entries.iter_mut().find(|entry| entry.key == name).map(|entry| &mut entry.value.value)
 }
 
 /// The objects of a document, which may be a list.
-pub(super) fn collect_objects(root: &mut Node, out: &mut Vec<RawObject>) {
+pub(super) fn collect_objects(root: &mut SyntaxNode, out: &mut Vec<RawObject>) {
     let [version, kind] =
         ["apiVersion", "kind"].map(|field| text(root, &[field]).unwrap_or_default().to_owned());
     match field_mut(root, "items") {
@@ -69,7 +69,7 @@ pub(super) fn collect_objects(root: &mut Node, out: &mut Vec<RawObject>) {
 /// The objects of one item of a list of this version and kind.
 pub(super) fn collect_list_item(
     (version, list): (&str, &str),
-    item: &mut Node,
+    item: &mut SyntaxNode,
     out: &mut Vec<RawObject>,
 ) {
     if text(item, &["kind"]).is_some() {
@@ -79,13 +79,13 @@ pub(super) fn collect_list_item(
     }
 }
 
-fn raw_object((version, kind): (&str, &str), node: &mut Node) -> Option<RawObject> {
+fn raw_object((version, kind): (&str, &str), node: &mut SyntaxNode) -> Option<RawObject> {
     node.at(&["metadata", "name"])?;
     if let Some(Value::Map(meta)) = field_mut(node, "metadata") {
         meta.retain(|entry| !IGNORED_METADATA.contains(&entry.key.as_str()));
     }
     let [namespace, name, mut uid] = ["namespace", "name", "uid"]
-        .map(|field| node.at(&["metadata", field]).map(Node::json).unwrap_or_default());
+        .map(|field| node.at(&["metadata", field]).map(SyntaxNode::json).unwrap_or_default());
     normalize_uid(&mut uid);
     let name = name.as_str().unwrap_or_default();
     let key = match namespace.as_str().unwrap_or_default() {

@@ -9,7 +9,7 @@ use crate::kernel::OrderedSet;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::dump;
 use crate::scenario::manifest::{Manifest, ManifestObject, apply_boundaries};
-use crate::scenario::source::Place;
+use crate::scenario::source::SourceLocation;
 use crate::texts::diagnostics::{prerequisite_command_hints, schema_mismatch, unknown_names};
 
 /// Pairs of a wrong field name and the one probably intended.
@@ -27,7 +27,8 @@ impl ScenarioLoader<'_> {
             }
             let folder = Path::new(name).parent();
             let path = folder.and_then(Path::to_str).filter(|path| !path.is_empty());
-            let location = Place { file: self.files.add(*name, text), ..Place::default() };
+            let location =
+                SourceLocation { file: self.files.add(*name, text), ..SourceLocation::default() };
             let error = Diagnostic::error(&prerequisite_command_hints::HELM_CHART, location);
             self.diagnostics.push(error.arg("folder", path.unwrap_or(".")));
             charts.push(folder);

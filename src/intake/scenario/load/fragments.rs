@@ -8,9 +8,9 @@ use crate::scenario::check::{LiveState, NameInventory, ScenarioChecker};
 use crate::scenario::diagnostic::{Diagnostics, Severity};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::step_manifest;
-use crate::scenario::source::{Files, Sources, Span};
+use crate::scenario::source::{SourceFiles, Sources, Span};
 use crate::scenario::steps::Action;
-use crate::scenario::syntax_tree::deserializer::{self, Cx};
+use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::{manifest, ron};
 use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::{Key as _, Lang};
@@ -31,7 +31,7 @@ pub fn action(text: &str, lang: Lang) -> Result<Action, String> {
 /// Errors: the first diagnostic and its location, on one line.
 pub fn parse_live_action(text: &str, now: &LiveState<'_>, lang: Lang) -> Result<Action, String> {
     let parsed = action(text, lang)?;
-    let (mut files, mut diagnostics) = (Files::new(), Diagnostics::new());
+    let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
     let (file, world) = (files.add(INPUT_NAME, text), NameInventory::from_live_state(now, &parsed));
     let current_span = Span::new(0, text.len());
     let mut check =
@@ -72,13 +72,13 @@ pub fn predicate(text: &str, lang: Lang) -> Result<Predicate, String> {
 }
 
 fn parse_value<T: DeserializeOwned>(text: &str, root: &str, lang: Lang) -> Result<T, String> {
-    let mut files = Files::new();
+    let mut files = SourceFiles::new();
     let id = files.add(INPUT_NAME, text);
     let mut diagnostics = Diagnostics::new();
     let file = files.get(id).cloned();
     let parsed = file.and_then(|file| {
         let tree = ron::read(&file, id, &mut diagnostics)?;
-        let mut cx = Cx::new(&file, id);
+        let mut cx = DeserializeContext::new(&file, id);
         let value: Option<T> = deserializer::read(&tree, root, &mut cx);
         diagnostics.extend(std::mem::take(&mut cx.found));
         value
@@ -87,7 +87,7 @@ fn parse_value<T: DeserializeOwned>(text: &str, root: &str, lang: Lang) -> Resul
     parsed.filter(|_| !errors).ok_or_else(|| first_error(diagnostics, &files, lang))
 }
 
-fn first_error(diagnostics: Diagnostics, files: &Files, lang: Lang) -> String {
+fn first_error(diagnostics: Diagnostics, files: &SourceFiles, lang: Lang) -> String {
     let first = diagnostics
         .into_sorted()
         .into_iter()

@@ -7,7 +7,7 @@ use crate::scenario::dump;
 use crate::scenario::manifest::{self, Manifest};
 use crate::scenario::plan::Plan;
 use crate::scenario::schema::Cluster;
-use crate::scenario::source::{FileId, Place};
+use crate::scenario::source::{FileId, SourceLocation};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::yaml::text_prescan;
 use crate::texts::diagnostics::cluster_dump as dump_texts;
@@ -34,7 +34,7 @@ impl ScenarioLoader<'_> {
     pub(super) fn extract_dump<'n>(&mut self, names: &[&'n str]) -> Vec<&'n str> {
         let texts: Vec<Option<String>> = names.iter().map(|name| self.read(name).ok()).collect();
         let is_valid =
-            |text: &&String| text_prescan::refusal(text, (FileId::default(), 0)).is_none();
+            |text: &&String| text_prescan::check_limits(text, (FileId::default(), 0)).is_none();
         if !texts.iter().flatten().filter(is_valid).any(|text| dump::is_dump(text)) {
             let all = names.iter().zip(texts);
             self.cached_texts
@@ -83,7 +83,7 @@ impl ScenarioLoader<'_> {
             if redaction.is_broken {
                 return Manifest::default();
             }
-            let location = Place { file: id, ..Place::default() };
+            let location = SourceLocation { file: id, ..SourceLocation::default() };
             dump::report_redacted(redaction.count, location, &mut self.diagnostics);
             if redaction.count > 0 {
                 self.store_redacted(id);
@@ -95,7 +95,7 @@ impl ScenarioLoader<'_> {
     /// Imports the dump named in `cluster.from`.
     pub(super) fn load_scenario_dump(&mut self, from: (&str, FileId), cluster: &Cluster) {
         let Some(dump) = cluster.from.as_ref().filter(|_| self.dump.is_none()) else { return };
-        let location = Place { file: from.1, span: dump.span };
+        let location = SourceLocation { file: from.1, span: dump.span };
         let files =
             dump.value.0.iter().map(|source| Spanned { value: source.clone(), span: dump.span });
         let texts: Vec<(String, String)> =

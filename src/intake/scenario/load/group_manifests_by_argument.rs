@@ -38,7 +38,7 @@ fn in_same_listed_folder(first: &str, other: &str, folders: &[String]) -> bool {
 mod tests {
     use super::*;
     use crate::scenario::load::{Overrides, load};
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
 
     const DEFINITION: &str = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n\
         metadata: {name: shops.example.com}\nspec:\n  group: example.com\n  scope: Namespaced\n  \
@@ -50,7 +50,7 @@ mod tests {
 
     /// How many objects each `kubectl apply` has.
     fn apply_sizes(names: &[&str], folders: &[&str]) -> Vec<usize> {
-        let sources = Texts::new()
+        let sources = InMemorySources::new()
             .with("setup/shop.yaml", DEFINITION)
             .with("app/a.yaml", SETTINGS)
             .with("app/b.yaml", SHOP)

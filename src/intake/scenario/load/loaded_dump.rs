@@ -7,7 +7,7 @@ use crate::scenario::caveats::{Caveat, unreadable_dump_objects};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::dump::{self, ClusterDump, placeholder_objects};
 use crate::scenario::plan::Plan;
-use crate::scenario::source::{Place, Sources};
+use crate::scenario::source::{SourceLocation, Sources};
 use crate::texts::diagnostics::cluster_dump::NOT_A_DUMP;
 
 /// A dump without its secrets.
@@ -30,7 +30,8 @@ impl LoadedDump {
         if !texts.iter().any(|(_, text)| dump::is_dump(text)) {
             // Do not quote the file, since its secrets cannot be located.
             let name = names.first().copied().unwrap_or_default();
-            let location = Place { file: loader.files.add(name, ""), ..Place::default() };
+            let location =
+                SourceLocation { file: loader.files.add(name, ""), ..SourceLocation::default() };
             loader.diagnostics.push(Diagnostic::error(&NOT_A_DUMP, location).arg("file", name));
             return loader.finish(None);
         }

@@ -5,7 +5,7 @@ use crate::programs::{Catalog, CatalogEntry, EntryError, EntryErrorKind};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::schema::ManifestSource;
-use crate::scenario::source::{FileId, Place, Span, join};
+use crate::scenario::source::{FileId, SourceLocation, Span, join};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::program_catalog as texts;
 
@@ -34,7 +34,7 @@ impl ScenarioLoader<'_> {
         (scenario, id): ScenarioFile<'_>,
         source: &Spanned<ManifestSource>,
     ) -> Option<CatalogEntry> {
-        let location = Place { file: id, span: source.span };
+        let location = SourceLocation { file: id, span: source.span };
         match &source.value {
             ManifestSource::Inline(text) => {
                 let Some(part) = verbatim_span(self.files.get(id)?.slice(source.span), text) else {
@@ -62,7 +62,8 @@ impl ScenarioLoader<'_> {
     /// A scenario can reference any file, so files that do not look like entries are never quoted.
     fn parse_catalog_file(&mut self, name: &str, text: String) -> Option<CatalogEntry> {
         if !looks_like_scenario(&text) {
-            let location = Place { file: self.files.add(name, "\n"), ..Place::default() };
+            let location =
+                SourceLocation { file: self.files.add(name, "\n"), ..SourceLocation::default() };
             self.diagnostics
                 .push(Diagnostic::error(&texts::NOT_AN_ENTRY, location).arg("file", name));
             return None;
@@ -79,14 +80,14 @@ impl ScenarioLoader<'_> {
         (file, start): (FileId, usize),
     ) -> Option<CatalogEntry> {
         let report = |EntryError { offset, problem }| {
-            let location = Place { file, span: Span::new(start + offset, start + offset) };
+            let location = SourceLocation { file, span: Span::new(start + offset, start + offset) };
             self.diagnostics.push(entry_diagnostic(problem, location));
         };
         CatalogEntry::parse(text).map_err(report).ok()
     }
 }
 
-fn entry_diagnostic(problem: EntryErrorKind, location: Place) -> Diagnostic {
+fn entry_diagnostic(problem: EntryErrorKind, location: SourceLocation) -> Diagnostic {
     let error = |code, name: &str| Diagnostic::error(code, location).arg("name", name);
     match problem {
         EntryErrorKind::UnknownName(name, known) => {

@@ -7,7 +7,7 @@ use super::{Loaded, ScenarioLoader};
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics, Severity};
 use crate::scenario::lookalike_characters::{self, Lookalike};
 use crate::scenario::manifest::Manifest;
-use crate::scenario::source::{FileId, Place, ReadError, Span};
+use crate::scenario::source::{FileId, ReadError, SourceLocation, Span};
 use crate::scenario::yaml::text_prescan;
 use crate::scenario::{limits, load};
 use crate::texts::diagnostics::{input, unreadable_files as file_texts};
@@ -23,14 +23,15 @@ impl ScenarioLoader<'_> {
         let text = self.fetch(name)?;
         let has_extension = load::is_manifest(name) == Some(true);
         let code = if has_extension {
-            (text.len() > limits::OBJECT_BYTES && !text_prescan::is_like_a_manifest(&text))
+            (text.len() > limits::OBJECT_BYTES && !text_prescan::looks_like_manifest(&text))
                 .then_some(&input::NOT_A_MANIFEST)
         } else {
-            (load::looks_like_scenario(&text) || !text_prescan::is_like_a_manifest(&text))
+            (load::looks_like_scenario(&text) || !text_prescan::looks_like_manifest(&text))
                 .then_some(&file_texts::UNKNOWN_FILE_KIND)
         };
         if let Some(code) = code {
-            let location = Place { file: self.files.add(name, ""), ..Place::default() };
+            let location =
+                SourceLocation { file: self.files.add(name, ""), ..SourceLocation::default() };
             self.diagnostics.push(Diagnostic::error(code, location).arg("file", name));
             return None;
         }
@@ -42,9 +43,9 @@ impl ScenarioLoader<'_> {
         &mut self,
         name: &str,
         text: &str,
-        location: Place,
+        location: SourceLocation,
     ) -> bool {
-        if load::looks_like_scenario(text) || !text_prescan::is_like_a_manifest(text) {
+        if load::looks_like_scenario(text) || !text_prescan::looks_like_manifest(text) {
             self.diagnostics
                 .push(Diagnostic::error(&input::NOT_A_MANIFEST, location).arg("file", name));
             return false;
@@ -54,12 +55,12 @@ impl ScenarioLoader<'_> {
 
     /// For a file that exceeds a limit, only the line number is kept.
     fn is_within_limits(&mut self, name: &str, text: &str) -> bool {
-        let Some(refusal) = text_prescan::refusal(text, (FileId::default(), 0)) else {
+        let Some(refusal) = text_prescan::check_limits(text, (FileId::default(), 0)) else {
             return true;
         };
         let lines = text[..refusal.place.span.start].matches('\n').count();
         let file = self.files.add(name, "\n".repeat(lines));
-        let location = Place { file, span: Span::new(lines, lines) };
+        let location = SourceLocation { file, span: Span::new(lines, lines) };
         self.diagnostics.push(Diagnostic { place: location, ..refusal });
         false
     }
@@ -75,9 +76,9 @@ impl ScenarioLoader<'_> {
             return manifest;
         };
         let (mut visible, mut foreign) = (String::with_capacity(file.text.len()), Vec::new());
-        for part in text_prescan::documents(&file.text, 0) {
+        for part in text_prescan::split_documents(&file.text, 0) {
             let text = file.slice(part);
-            if text_prescan::is_like_a_manifest(text) {
+            if text_prescan::looks_like_manifest(text) {
                 visible.push_str(text);
             } else {
                 visible.extend(text.bytes().map(|byte| if byte == b'\n' { '\n' } else { ' ' }));
@@ -102,7 +103,7 @@ impl ScenarioLoader<'_> {
     pub(super) fn report_invisible_character(&mut self, id: FileId) {
         let Some(file) = self.files.get(id) else { return };
         let is_invisible = |(_, ch): &(usize, char)| {
-            matches!(Lookalike::of(*ch), Some(Lookalike::Space | Lookalike::Invisible))
+            matches!(Lookalike::from_char(*ch), Some(Lookalike::Space | Lookalike::Invisible))
         };
         let errors = self.diagnostics.iter().filter(|error| error.severity == Severity::Error);
         let cause = errors.filter(|error| error.place.file == id).find_map(|error| {
@@ -122,7 +123,7 @@ impl ScenarioLoader<'_> {
         {
             let Some(encoding) = self.sources.guessed_encoding(&file.name) else { continue };
             let at = file.text.find(|ch: char| !ch.is_ascii()).unwrap_or(0);
-            let location = Place { file: FileId(number), span: Span::new(at, at) };
+            let location = SourceLocation { file: FileId(number), span: Span::new(at, at) };
             let guess = Diagnostic::warning(&input::ENCODING_GUESSED, location);
             guesses.push(guess.arg("file", file.name.as_str()).arg("encoding", encoding));
         }

@@ -8,9 +8,9 @@ use super::schema_check::{BuiltinType, SchemaValidator};
 use crate::api::Kind;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::expect::field_path::FieldPath;
-use crate::scenario::source::Files;
-use crate::scenario::syntax_tree::Node;
-use crate::scenario::syntax_tree::deserializer::{self, Cx};
+use crate::scenario::source::SourceFiles;
+use crate::scenario::syntax_tree::SyntaxNode;
+use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::yaml;
 use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 
@@ -32,8 +32,12 @@ impl KindRow {
     }
 
     /// Checks a document against the kind's schema and reports mismatches.
-    pub(super) fn validate_schema(&'static self, node: &Node, cx: &mut Cx<'_>) -> bool {
-        deserializer::read_as(SchemaValidator(self.schema), (node, self.kind), cx).is_some()
+    pub(super) fn validate_schema(
+        &'static self,
+        node: &SyntaxNode,
+        cx: &mut DeserializeContext<'_>,
+    ) -> bool {
+        deserializer::read_with_seed(SchemaValidator(self.schema), (node, self.kind), cx).is_some()
     }
 }
 
@@ -65,12 +69,12 @@ pub(super) fn find(kind: &str, api_version: Option<&str>) -> Option<&'static Kin
 /// Works by strictly validating an object that contains only this field.
 pub(crate) fn kind_has_field(kind: Kind, path: &FieldPath) -> bool {
     let Some(row) = find(kind.name(), Some(kind.api_version())) else { return true };
-    let mut files = Files::new();
+    let mut files = SourceFiles::new();
     let id = files.add("", path.skeleton_object().to_string());
     let Some(file) = files.get(id).cloned() else { return true };
     let documents = yaml::read(&file, (id, file.whole()), &mut Diagnostics::new());
     let Some(document) = documents.first() else { return true };
-    let mut cx = Cx::new(&file, id);
+    let mut cx = DeserializeContext::new(&file, id);
     cx.yaml = true;
     row.validate_schema(&document.root, &mut cx);
     let is_path_error = |diagnostic: &Diagnostic| {

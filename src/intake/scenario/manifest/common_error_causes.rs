@@ -5,8 +5,8 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::limits;
 use crate::scenario::lookalike_characters::{self, Lookalike};
-use crate::scenario::source::{FileId, Place, SourceFile, Span};
-use crate::scenario::syntax_tree::Node;
+use crate::scenario::source::{FileId, SourceFile, SourceLocation, Span};
+use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::diagnostics::input::{self, CharacterName};
 use crate::texts::diagnostics::yaml_syntax;
 
@@ -25,7 +25,7 @@ const HELM_LINE_PREFIXES: [&str; 9] = [
 /// Replaces follow-on errors with their root cause, if one is found.
 pub(super) fn replace_with_root_cause(
     file: &SourceFile,
-    part: Place,
+    part: SourceLocation,
     diagnostics: Diagnostics,
 ) -> Diagnostics {
     if part.span.end - part.span.start > limits::OBJECT_BYTES {
@@ -42,12 +42,12 @@ pub(super) fn replace_with_root_cause(
     diagnostics
 }
 
-fn detect_helm_output(file: &SourceFile, part: Place) -> Option<Vec<Diagnostic>> {
+fn detect_helm_output(file: &SourceFile, part: SourceLocation) -> Option<Vec<Diagnostic>> {
     let mut start = part.span.start;
     for line in file.slice(part.span).split_inclusive('\n') {
         if let Some(prefix) = HELM_LINE_PREFIXES.iter().find(|prefix| line.starts_with(**prefix)) {
             let location =
-                Place { span: Span::new(start, start + prefix.trim_end().len()), ..part };
+                SourceLocation { span: Span::new(start, start + prefix.trim_end().len()), ..part };
             return Some(vec![Diagnostic::error(&input::HELM_OUTPUT, location)]);
         }
         start += line.len();
@@ -59,7 +59,7 @@ fn detect_helm_output(file: &SourceFile, part: Place) -> Option<Vec<Diagnostic>>
 /// content.
 fn detect_foreign_markup(
     file: &SourceFile,
-    part: Place,
+    part: SourceLocation,
     diagnostics: &Diagnostics,
 ) -> Option<Vec<Diagnostic>> {
     let errors = diagnostics.iter().filter(|error| error.severity == Severity::Error);
@@ -74,7 +74,7 @@ fn detect_foreign_markup(
         let rest = Some(text.trim_start())
             .filter(|text| text.starts_with("// ") || text.starts_with("/*"))?;
         let at = file.line_start(line) + text.len() - rest.len();
-        let location = Place { span: Span::new(at, at + 2), ..part };
+        let location = SourceLocation { span: Span::new(at, at + 2), ..part };
         (at >= part.span.start).then(|| vec![Diagnostic::error(&input::C_STYLE_COMMENT, location)])
     })
 }
@@ -83,15 +83,15 @@ fn detect_foreign_markup(
 /// no-break space in a description is never blamed for a typing error elsewhere.
 fn detect_lookalikes(
     file: &SourceFile,
-    part: Place,
+    part: SourceLocation,
     diagnostics: &Diagnostics,
 ) -> Option<Vec<Diagnostic>> {
-    let (text, replaced) = lookalike_characters::repaired(file.slice(part.span));
+    let (text, replaced) = lookalike_characters::replace_lookalikes(file.slice(part.span));
     if replaced.is_empty() {
         return None;
     }
     let repaired = SourceFile::new(file.name.as_str(), text);
-    let (_, reparsed) = parse(&repaired, Place { span: repaired.whole(), ..part });
+    let (_, reparsed) = parse(&repaired, SourceLocation { span: repaired.whole(), ..part });
     let line = |at: usize| file.line_of(at) + 1 - file.line_of(part.span.start);
     let key = |error: &Diagnostic| (error.code.code, line(error.place.span.start));
     let before: OrderedSet<_> = diagnostics.iter().map(key).collect();
@@ -106,7 +106,7 @@ fn detect_lookalikes(
     let replaced = replaced.into_iter().map(|(at, ch)| (part.span.start + at, ch));
     let mut causes = OrderedMap::new();
     for (at, ch) in replaced.clone().filter(|(at, _)| vanished.contains(&line(*at))) {
-        causes.entry(Lookalike::of(ch)).or_insert((at, ch));
+        causes.entry(Lookalike::from_char(ch)).or_insert((at, ch));
     }
     if causes.is_empty() {
         let (at, ch) = replaced.min_by_key(|(at, _)| line(*at).abs_diff(first))?;
@@ -115,7 +115,7 @@ fn detect_lookalikes(
         if broke {
             return None;
         }
-        causes.insert(Lookalike::of(ch), (at, ch));
+        causes.insert(Lookalike::from_char(ch), (at, ch));
     }
     let causes = causes.into_values();
     let causes = causes.filter_map(|(at, ch)| lookalike_characters::error(ch, (part.file, at)));
@@ -134,14 +134,18 @@ pub(super) fn lookalike_warnings(
     let mut first = OrderedMap::new();
     manifest.objects.iter().for_each(|object| collect_lookalikes(file, &object.node, &mut first));
     let warning = |(name, span): (CharacterName, Span)| {
-        Diagnostic::warning(&input::LOOKALIKE_IN_VALUE, Place { file: id, span })
+        Diagnostic::warning(&input::LOOKALIKE_IN_VALUE, SourceLocation { file: id, span })
             .arg("place", format!("{}:{}", file.name, file.line_of(span.start)))
             .arg("name", name)
     };
     first.into_iter().map(warning).collect()
 }
 
-fn collect_lookalikes(file: &SourceFile, node: &Node, first: &mut OrderedMap<CharacterName, Span>) {
+fn collect_lookalikes(
+    file: &SourceFile,
+    node: &SyntaxNode,
+    first: &mut OrderedMap<CharacterName, Span>,
+) {
     let keys = node.entries().iter().map(|entry| (entry.key.as_str(), entry.key_span));
     for (text, span) in keys.chain(node.text().map(|text| (text, node.span))) {
         if let Some(name) = accidental_lookalike(text, file.slice(span)) {
@@ -158,7 +162,7 @@ fn accidental_lookalike(text: &str, source: &str) -> Option<CharacterName> {
         return None;
     }
     let (is_plain, is_word) = (!source.starts_with(['"', '\'']), !text.contains(' '));
-    let is_quote = |ch| Lookalike::of(ch) == Some(Lookalike::Quote);
+    let is_quote = |ch| Lookalike::from_char(ch) == Some(Lookalike::Quote);
     text.char_indices().find_map(|(at, ch)| {
         let (kind, name) = lookalike_characters::classify(ch)?;
         let is_edge = at == 0 || at + ch.len_utf8() == text.len();

@@ -8,7 +8,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::caveats::simulated_operator_outputs;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::did_you_mean::nearest;
-use crate::scenario::source::Place;
+use crate::scenario::source::SourceLocation;
 use crate::texts::diagnostics::{SecondaryLabel, api_validation};
 
 /// Namespaces that every cluster has.
@@ -29,7 +29,7 @@ pub(crate) fn check_together(manifests: &[&Manifest], diagnostics: &mut Diagnost
 
 /// Two objects of one kind and name: kubectl applies the second over the first.
 fn check_duplicates(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
-    let mut first: OrderedMap<(Kind, String), Place> = OrderedMap::new();
+    let mut first: OrderedMap<(Kind, String), SourceLocation> = OrderedMap::new();
     for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
         let key = (item.object.kind(), item.object.key().to_string());
         if item.object.meta().name.is_empty() {
@@ -78,7 +78,7 @@ fn check_namespaces(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
             continue;
         }
         let span = item.node.at(&["metadata", "namespace"]).map(|node| node.span);
-        let location = Place { span: span.unwrap_or(item.place.span), ..item.place };
+        let location = SourceLocation { span: span.unwrap_or(item.place.span), ..item.place };
         let suggestions = nearest(namespace, declared.iter().copied());
         let missing = Diagnostic::warning(&api_validation::NAMESPACE_MISSING, location);
         diagnostics.push(missing.arg("name", namespace).suggest(suggestions));
@@ -105,7 +105,7 @@ fn check_references(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
             Object::Service(service) if pods.has_no_match(service) => {
                 let selector = item.node.at(&["spec", "selector"]);
                 let span = selector.map_or(item.place.span, |node| node.span);
-                let location = Place { span, ..item.place };
+                let location = SourceLocation { span, ..item.place };
                 let warning =
                     Diagnostic::warning(&api_validation::SERVICE_SELECTS_NOTHING, location);
                 diagnostics.push(warning.arg("name", service.metadata.name.as_str()));
@@ -115,7 +115,7 @@ fn check_references(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
                 if !names.contains(&(target.kind, namespace.as_str(), target.name.as_str())) {
                     let path = ["spec", "scaleTargetRef", "name"];
                     let span = item.node.at(&path).map_or(item.place.span, |node| node.span);
-                    let location = Place { span, ..item.place };
+                    let location = SourceLocation { span, ..item.place };
                     let warning =
                         Diagnostic::warning(&api_validation::SCALE_TARGET_MISSING, location);
                     diagnostics.push(warning.arg("target", format_reference(target)));

@@ -8,9 +8,9 @@ use super::{
 use crate::api::{Kind, Object};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::did_you_mean::nearest;
-use crate::scenario::source::{FileId, Files, Place, SourceFile, Span};
-use crate::scenario::syntax_tree::deserializer::{self, Cx};
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::source::{FileId, SourceFile, SourceFiles, SourceLocation, Span};
+use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::scenario::yaml;
 use crate::texts::diagnostics::{
     CodeText, api_validation, schema_mismatch, yaml_syntax as yaml_texts,
@@ -22,7 +22,7 @@ pub struct Manifest {
     /// The objects to create, in the order of the file.
     pub objects: Vec<ManifestObject>,
     /// The start of the file, if it contains only comments.
-    pub(crate) empty_at: Option<Place>,
+    pub(crate) empty_at: Option<SourceLocation>,
     /// The index of its command-line argument. A directory is one argument.
     pub(crate) argument: usize,
 }
@@ -33,21 +33,21 @@ pub struct ManifestObject {
     /// The object; a namespaced one without a namespace is in `default`.
     pub object: Object,
     /// The location of the object's name.
-    pub place: Place,
+    pub place: SourceLocation,
     /// The syntax tree, for locating fields in diagnostics.
-    pub node: Node,
+    pub node: SyntaxNode,
 }
 
 /// Parses all objects of a manifest and reports its diagnostics.
 ///
 /// `part` is the manifest's span in the file, or `None` for the whole file.
 pub fn read(
-    files: &Files,
+    files: &SourceFiles,
     (id, part): (FileId, Option<Span>),
     diagnostics: &mut Diagnostics,
 ) -> Manifest {
     let Some(file) = files.get(id) else { return Manifest::default() };
-    let part = Place { file: id, span: part.unwrap_or(file.whole()) };
+    let part = SourceLocation { file: id, span: part.unwrap_or(file.whole()) };
     let (mut manifest, reported) = parse(file, part);
     if reported.has_errors() {
         diagnostics.extend(common_error_causes::replace_with_root_cause(file, part, reported));
@@ -61,7 +61,7 @@ pub fn read(
     manifest
 }
 
-pub(super) fn parse(file: &SourceFile, part: Place) -> (Manifest, Diagnostics) {
+pub(super) fn parse(file: &SourceFile, part: SourceLocation) -> (Manifest, Diagnostics) {
     let (mut manifest, mut syntax, id) = (Manifest::default(), Diagnostics::new(), part.file);
     let documents = yaml::read(file, (id, part.span), &mut syntax);
     let mut diagnostics = Diagnostics::new();
@@ -80,7 +80,7 @@ pub(super) fn parse(file: &SourceFile, part: Place) -> (Manifest, Diagnostics) {
             reader.read_document(document.root, &mut manifest);
         }
     }
-    let start = Place { file: id, span: Span::new(part.span.start, part.span.start) };
+    let start = SourceLocation { file: id, span: Span::new(part.span.start, part.span.start) };
     manifest.empty_at = (!any).then_some(start);
     diagnostics.extend(ignored.into_note(id));
     (manifest, diagnostics)
@@ -94,31 +94,32 @@ struct DocumentReader<'a> {
 }
 
 impl DocumentReader<'_> {
-    fn location(&self, node: &Node) -> Place {
-        Place { file: self.id, span: node.span }
+    fn location(&self, node: &SyntaxNode) -> SourceLocation {
+        SourceLocation { file: self.id, span: node.span }
     }
 
     /// One document, which may be a list of objects.
-    fn read_document(&mut self, root: Node, manifest: &mut Manifest) {
+    fn read_document(&mut self, root: SyntaxNode, manifest: &mut Manifest) {
         if !matches!(root.value, Value::Map(_)) {
-            let location = Place { file: self.id, span: first_line(self.file, &root) };
+            let location = SourceLocation { file: self.id, span: first_line(self.file, &root) };
             let error = Diagnostic::error(&schema_mismatch::NOT_AN_OBJECT, location);
             self.diagnostics.push(error.arg("found", root.type_word()));
             return;
         }
         if let Some(code) = self.foreign_tool_error(&root) {
             let key = root.entries().first().map_or(root.span, |entry| entry.key_span);
-            self.diagnostics.push(Diagnostic::error(code, Place { file: self.id, span: key }));
+            self.diagnostics
+                .push(Diagnostic::error(code, SourceLocation { file: self.id, span: key }));
             return;
         }
-        let is_list = root.get("kind").and_then(Node::text) == Some("List");
+        let is_list = root.get("kind").and_then(SyntaxNode::text) == Some("List");
         if is_list || root.entry("items").is_some() {
-            for item in root.get("items").map(Node::items).unwrap_or_default() {
+            for item in root.get("items").map(SyntaxNode::items).unwrap_or_default() {
                 self.read_document(list_item(&root, item), manifest);
             }
             return;
         }
-        let text = |field: &str| root.get(field).and_then(Node::text);
+        let text = |field: &str| root.get(field).and_then(SyntaxNode::text);
         if let (Some(version), Some(kind)) = (text("apiVersion"), text("kind"))
             && !accepted_kinds::is_builtin_group(version)
         {
@@ -130,8 +131,8 @@ impl DocumentReader<'_> {
     }
 
     /// The error for a Kustomize or Docker Compose file.
-    fn foreign_tool_error(&self, root: &Node) -> Option<&'static CodeText> {
-        let text = |field: &str| root.get(field).and_then(Node::text);
+    fn foreign_tool_error(&self, root: &SyntaxNode) -> Option<&'static CodeText> {
+        let text = |field: &str| root.get(field).and_then(SyntaxNode::text);
         let group = text("apiVersion").unwrap_or_default();
         let name = self.file.name.rsplit('/').next().unwrap_or_default();
         if group.starts_with("kustomize.config.k8s.io/")
@@ -145,16 +146,16 @@ impl DocumentReader<'_> {
     }
 
     /// Reports errors in `kind` and `apiVersion`.
-    fn find_kind(&mut self, root: &Node) -> Option<&'static KindRow> {
+    fn find_kind(&mut self, root: &SyntaxNode) -> Option<&'static KindRow> {
         let head = root.entries().first().map_or(root.span, |entry| entry.key_span);
-        let head = Place { file: self.id, span: head };
+        let head = SourceLocation { file: self.id, span: head };
         let kind = root.get("kind");
         let version = root.get("apiVersion");
         for (field, node) in [("apiVersion", version), ("kind", kind)] {
             let Some(node) = node else {
                 let missing =
                     Diagnostic::error(&schema_mismatch::MISSING_FIELD, head).arg("field", field);
-                let owner = kind.and_then(Node::text).unwrap_or("Object");
+                let owner = kind.and_then(SyntaxNode::text).unwrap_or("Object");
                 self.diagnostics.push(missing.arg("owner", owner));
                 continue;
             };
@@ -165,8 +166,8 @@ impl DocumentReader<'_> {
                 self.diagnostics.push(wrong.arg("found", node.type_word()));
             }
         }
-        let (kind, kind_node) = (kind.and_then(Node::text)?, kind?);
-        let version_text = version.and_then(Node::text);
+        let (kind, kind_node) = (kind.and_then(SyntaxNode::text)?, kind?);
+        let version_text = version.and_then(SyntaxNode::text);
         if let Some(row) = accepted_kinds::find(kind, version_text) {
             return Some(row);
         }
@@ -189,13 +190,13 @@ impl DocumentReader<'_> {
     fn read_custom_resource(
         &mut self,
         (version, kind): (&str, &str),
-        root: &Node,
+        root: &SyntaxNode,
         manifest: &mut Manifest,
     ) {
         let nulls = Nulls::from_node(root);
         let mut root = root.clone();
         normalize_to_stored_form::normalize_metadata(&mut root, true);
-        let mut cx = Cx::new(self.file, self.id);
+        let mut cx = DeserializeContext::new(self.file, self.id);
         cx.yaml = true;
         let json: Option<serde_json::Value> = deserializer::read(&root, kind, &mut cx);
         rules::check_name(&root, &mut cx);
@@ -210,7 +211,7 @@ impl DocumentReader<'_> {
         self.diagnostics.extend(std::mem::take(&mut cx.found));
         let Some(json) = json.filter(|_| clean) else { return };
         let span = root.at(&["metadata", "name"]).map_or(root.span, |node| node.span);
-        let location = Place { file: self.id, span };
+        let location = SourceLocation { file: self.id, span };
         match json_to_api_types::to_custom_resource(custom_kind, json, &nulls) {
             Ok(object) => {
                 manifest.objects.push(ManifestObject { object, place: location, node: root });
@@ -222,17 +223,22 @@ impl DocumentReader<'_> {
         }
     }
 
-    fn read_object(&mut self, row: &'static KindRow, mut root: Node, manifest: &mut Manifest) {
+    fn read_object(
+        &mut self,
+        row: &'static KindRow,
+        mut root: SyntaxNode,
+        manifest: &mut Manifest,
+    ) {
         let is_namespaced =
             Kind::ALL.iter().all(|kind| kind.name() != row.kind || kind.is_namespaced());
-        let mut early = Cx::new(self.file, self.id);
+        let mut early = DeserializeContext::new(self.file, self.id);
         rules::check_empty(row.kind, &root, &mut early);
         let empty = std::mem::take(&mut early.found);
         let nulls = Nulls::from_node(&root);
         normalize_to_stored_form::normalize_metadata(&mut root, is_namespaced);
         normalize_to_stored_form::coerce_to_schema(&mut root, row.schema);
         normalize_to_stored_form::normalize_values(&mut root, row.kind);
-        let mut cx = Cx::new(self.file, self.id);
+        let mut cx = DeserializeContext::new(self.file, self.id);
         cx.rules = Some(rules::check);
         cx.yaml = true;
         for field in ["apiVersion", "kind"] {
@@ -250,11 +256,11 @@ impl DocumentReader<'_> {
         if !fits || !clean {
             return;
         }
-        let mut plain = Cx::new(self.file, self.id);
+        let mut plain = DeserializeContext::new(self.file, self.id);
         plain.yaml = true;
         let Some(json) = deserializer::read(&root, row.kind, &mut plain) else { return };
         let location = root.at(&["metadata", "name"]).map_or(root.span, |node| node.span);
-        let location = Place { file: self.id, span: location };
+        let location = SourceLocation { file: self.id, span: location };
         let object = match json_to_api_types::to_object((row, json), (&root, &nulls), self.ignored)
         {
             Ok((object, fits)) => {
@@ -282,7 +288,7 @@ pub(super) const FREE_FORM_MAPS: &[&str] =
 /// Items of a typed list, such as `ConfigMapList`, inherit their kind and version.
 ///
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/unstructured/helpers.go, `decodeToList`.
-fn list_item(list: &Node, item: &Node) -> Node {
+fn list_item(list: &SyntaxNode, item: &SyntaxNode) -> SyntaxNode {
     let mut item = item.clone();
     let kind = list.entry("kind").and_then(|entry| entry.value.text()?.strip_suffix("List"));
     let (Value::Map(entries), Some(kind)) = (&mut item.value, kind.filter(|kind| !kind.is_empty()))
@@ -305,7 +311,7 @@ fn list_item(list: &Node, item: &Node) -> Node {
 }
 
 /// The first line of a value, so that a caret does not run over a whole document.
-fn first_line(file: &SourceFile, node: &Node) -> Span {
+fn first_line(file: &SourceFile, node: &SyntaxNode) -> Span {
     let text = file.slice(node.span);
     let length = text.find('\n').unwrap_or(text.len());
     Span::new(node.span.start, node.span.start + length)

@@ -8,7 +8,7 @@
 
 use serde_json::Value as Json;
 
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 
 /// The `metadata` fields that `null` can clear. kubectl treats a null annotation as an empty string; the
 /// other fields identify the object or are set by the server.
@@ -19,13 +19,13 @@ const CLEARABLE_METADATA: [&str; 3] = ["finalizers", "labels", "ownerReferences"
 pub(super) struct Nulls(Vec<(String, String)>);
 
 impl Nulls {
-    pub(super) fn from_node(root: &Node) -> Nulls {
+    pub(super) fn from_node(root: &SyntaxNode) -> Nulls {
         let mut nulls = Nulls::default();
         nulls.collect(root, &mut String::new());
         nulls
     }
 
-    fn collect(&mut self, node: &Node, pointer: &mut String) {
+    fn collect(&mut self, node: &SyntaxNode, pointer: &mut String) {
         let length = pointer.len();
         for (index, item) in node.items().iter().enumerate() {
             if is_collection(item) {
@@ -63,6 +63,6 @@ impl Nulls {
     }
 }
 
-const fn is_collection(node: &Node) -> bool {
+const fn is_collection(node: &SyntaxNode) -> bool {
     matches!(node.value, Value::Map(_) | Value::Seq(_))
 }

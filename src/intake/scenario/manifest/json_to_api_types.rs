@@ -8,8 +8,8 @@ use crate::api::custom_resources::is_defined_by_crd;
 use crate::api::json_deserializer::remove_nulls;
 use crate::api::{Kind, Object, well_known_constants};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::source::{FileId, Place, Span};
-use crate::scenario::syntax_tree::Node;
+use crate::scenario::source::{FileId, SourceLocation, Span};
+use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::diagnostics::schema_mismatch;
 
 const MAX_LISTED_PATHS: usize = 12;
@@ -55,7 +55,7 @@ pub(super) struct IgnoredFields {
 }
 
 impl IgnoredFields {
-    fn add(&mut self, kind: Kind, path: &str, root: &Node) {
+    fn add(&mut self, kind: Kind, path: &str, root: &SyntaxNode) {
         if SIMULATED_UNTYPED_FIELDS.iter().any(|suffix| path.ends_with(suffix)) {
             return;
         }
@@ -78,13 +78,14 @@ impl IgnoredFields {
         if count > MAX_LISTED_PATHS {
             fields.push_str(&format!(" … (+{})", count - MAX_LISTED_PATHS));
         }
-        let note = Diagnostic::note(&schema_mismatch::FIELDS_NOT_SIMULATED, Place { file, span });
+        let note =
+            Diagnostic::note(&schema_mismatch::FIELDS_NOT_SIMULATED, SourceLocation { file, span });
         Some(note.arg("count", count.to_string()).arg("fields", fields))
     }
 }
 
 /// The span of the last key in a path. A list segment (`containers[]`) uses the first matching item.
-fn key_span_at(entry: &crate::scenario::syntax_tree::Entry, rest: &[&str]) -> Span {
+fn key_span_at(entry: &crate::scenario::syntax_tree::MapEntry, rest: &[&str]) -> Span {
     let Some((next, rest)) = rest.split_first() else { return entry.key_span };
     let key = next.trim_end_matches("[]");
     let items = entry.value.items();
@@ -101,7 +102,7 @@ const ANNOTATIONS_MAX: usize = 256 * 1024;
 /// Errors: the JSON does not deserialize into the API type.
 pub(super) fn to_object(
     (row, mut json): (&KindRow, Json),
-    (root, nulls): (&Node, &Nulls),
+    (root, nulls): (&SyntaxNode, &Nulls),
     ignored: &mut IgnoredFields,
 ) -> Result<(Object, bool), String> {
     let kind = row.stored_as();
@@ -298,7 +299,7 @@ mod tests {
             let json =
                 json!({"metadata": {"name": "a"}, "data": {"a": "x".repeat(size), "b": null}});
             let row = super::super::accepted_kinds::find("ConfigMap", None).unwrap();
-            let root = Node { id: 0, span: Span::default(), value: Value::Null };
+            let root = SyntaxNode { id: 0, span: Span::default(), value: Value::Null };
             let (object, fits) =
                 to_object((row, json), (&root, &Nulls::default()), &mut IgnoredFields::default())
                     .unwrap();

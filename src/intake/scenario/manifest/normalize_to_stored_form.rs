@@ -3,7 +3,7 @@
 //! Most fields of Kubernetes' own types cannot tell an empty value from one that is not there.
 
 use super::schema_check::BuiltinType;
-use crate::scenario::syntax_tree::{Entry, Node, Value};
+use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 
 /// Fields for which an empty string (or port 0) means unset, as (parent keys, field names).
 ///
@@ -45,7 +45,7 @@ const MAY_BE_EMPTY: &[(&[&str], &[&str])] = &[
 /// their namespace.
 ///
 /// Source: kubernetes/cli-runtime:pkg/resource/visitor.go `SetNamespace`, `FilterNamespace`.
-pub(super) fn normalize_metadata(root: &mut Node, is_namespaced: bool) {
+pub(super) fn normalize_metadata(root: &mut SyntaxNode, is_namespaced: bool) {
     let Value::Map(entries) = &mut root.value else { return };
     let Some(meta) = entries.iter_mut().find(|entry| entry.key == "metadata") else { return };
     normalize_values(&mut meta.value, "metadata");
@@ -70,7 +70,7 @@ pub(super) fn normalize_metadata(root: &mut Node, is_namespaced: bool) {
 }
 
 /// Treats empty enum values as unset, and removes line breaks from base64 data.
-pub(super) fn normalize_values(node: &mut Node, owner: &str) {
+pub(super) fn normalize_values(node: &mut SyntaxNode, owner: &str) {
     if let Value::Seq(items) = &mut node.value {
         items.iter_mut().for_each(|item| normalize_values(item, owner));
     }
@@ -97,7 +97,7 @@ pub(super) fn normalize_values(node: &mut Node, owner: &str) {
 ///
 /// Source: kubernetes-sigs/yaml:yaml.go `YAMLToJSON`; kubernetes/apimachinery:pkg/api/resource/quantity.go
 /// `UnmarshalJSON`.
-pub(super) fn coerce_to_schema(node: &mut Node, schema: &'static BuiltinType) {
+pub(super) fn coerce_to_schema(node: &mut SyntaxNode, schema: &'static BuiltinType) {
     let is_integer =
         matches!(schema, BuiltinType::Int32 | BuiltinType::Int64 | BuiltinType::IntOrText);
     if let (Value::Float(number), true) = (&node.value, is_integer)
@@ -119,8 +119,8 @@ pub(super) fn coerce_to_schema(node: &mut Node, schema: &'static BuiltinType) {
     }
 }
 
-fn coerce_list_item(node: &mut Node, schema: &'static BuiltinType) {
-    if node.value == Value::Null && node.id != Node::BROKEN {
+fn coerce_list_item(node: &mut SyntaxNode, schema: &'static BuiltinType) {
+    if node.value == Value::Null && node.id != SyntaxNode::BROKEN {
         if matches!(schema, BuiltinType::Text | BuiltinType::Bytes) {
             node.value = Value::Str(String::new());
         } else if matches!(schema, BuiltinType::Int32 | BuiltinType::Int64 | BuiltinType::Quantity)
@@ -131,8 +131,8 @@ fn coerce_list_item(node: &mut Node, schema: &'static BuiltinType) {
     coerce_to_schema(node, schema);
 }
 
-fn is_null(entry: &Entry) -> bool {
-    entry.value.value == Value::Null && entry.value.id != Node::BROKEN
+fn is_null(entry: &MapEntry) -> bool {
+    entry.value.value == Value::Null && entry.value.id != SyntaxNode::BROKEN
 }
 
 fn may_be_empty(owner: &str, key: &str) -> bool {
@@ -147,11 +147,11 @@ fn is_empty(value: &Value) -> bool {
 mod tests {
     use crate::api::Object;
     use crate::scenario::diagnostic::Diagnostics;
-    use crate::scenario::source::Files;
+    use crate::scenario::source::SourceFiles;
 
     /// The objects of a text, if nothing is wrong with it.
     fn read(text: &str) -> Option<Vec<Object>> {
-        let (mut files, mut diagnostics) = (Files::new(), Diagnostics::new());
+        let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
         let id = files.add("a.yaml", text.to_owned());
         let manifest = super::super::read(&files, (id, None), &mut diagnostics);
         let objects = manifest.objects.into_iter().map(|item| item.object).collect();

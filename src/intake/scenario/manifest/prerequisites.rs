@@ -62,7 +62,7 @@ impl CustomKinds {
             }
             reported.push(kind);
             let span = item.node.get("kind").map_or(item.place.span, |node| node.span);
-            let location = crate::scenario::source::Place { span, ..item.place };
+            let location = crate::scenario::source::SourceLocation { span, ..item.place };
             let warning = Diagnostic::warning(&schema_mismatch::CUSTOM_KIND, location);
             diagnostics.push(warning.arg("kind", kind.name()).arg("version", kind.api_version()));
         }
@@ -130,14 +130,14 @@ fn served_kinds(object: &Object) -> Vec<Kind> {
 mod tests {
     use super::*;
     use crate::scenario::manifest::read;
-    use crate::scenario::source::Files;
+    use crate::scenario::source::SourceFiles;
     use serde_json::json;
 
     #[test]
     fn invalid_crd_is_not_reported_as_missing() {
         let codes = |definition: &str| {
             let shop = "apiVersion: example.com/v1\nkind: Shop\nmetadata: {name: a}\n";
-            let mut files = Files::new();
+            let mut files = SourceFiles::new();
             let id = files.add("a.yaml", format!("{definition}{shop}"));
             let mut diagnostics = Diagnostics::new();
             let manifest = read(&files, (id, None), &mut diagnostics);
@@ -173,7 +173,7 @@ mod tests {
             spec: {defaultBackend: {service: {name: a, port: {number: 80}}}}\n";
         let map = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
         let begins = |texts: &[&str]| {
-            let (mut files, mut diagnostics) = (Files::new(), Diagnostics::new());
+            let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
             let manifests = texts.iter().enumerate().map(|(argument, text)| {
                 let id = files.add("a.yaml", (*text).to_owned());
                 Manifest { argument, ..read(&files, (id, None), &mut diagnostics) }

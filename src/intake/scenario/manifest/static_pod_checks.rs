@@ -3,7 +3,7 @@
 use super::document_to_object::Manifest;
 use crate::api::{Object, Pod, Resource as _};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
-use crate::scenario::source::Place;
+use crate::scenario::source::SourceLocation;
 use crate::texts::diagnostics::api_validation;
 
 /// Warns about objects that the kubelet would skip with only a log message.
@@ -19,7 +19,7 @@ pub(crate) fn check_static_pods(manifests: &[Manifest], diagnostics: &mut Diagno
         let span = item.node.get("kind").map_or(item.place.span, |node| node.span);
         let warning = Diagnostic::warning(
             &api_validation::STATIC_MANIFEST_IGNORED,
-            Place { span, ..item.place },
+            SourceLocation { span, ..item.place },
         );
         diagnostics.push(warning.arg("object", name(&item.object)).arg("reason", reason));
     }

@@ -2,7 +2,7 @@
 
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::source::Place;
+use crate::scenario::source::SourceLocation;
 use crate::texts::diagnostics::component_flags::{self as texts, StartupRule};
 use crate::texts::diagnostics::unknown_names::ELECTION_TIMEOUT_TOO_SHORT;
 
@@ -169,7 +169,7 @@ fn check_proxy(proxy: &mut ComponentSettings<'_>) {
     let mode = proxy.value("proxy-mode");
     for flag in ["ipvs.minSyncPeriod", "nftables.minSyncPeriod"] {
         if proxy.is_set(flag) && !flag.starts_with(&mode) {
-            let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, Place::default());
+            let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, SourceLocation::default());
             let ignored = ignored.arg("name", flag).arg("other", format!("proxy-mode={mode}"));
             proxy.report(&[flag, "proxy-mode"], ignored);
         }
@@ -188,7 +188,8 @@ fn check_etcd(etcd: &mut ComponentSettings<'_>) {
         }
         for flag in flags {
             if etcd.is_set(flag) {
-                let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, Place::default());
+                let ignored =
+                    Diagnostic::warning(&texts::IGNORED_SETTING, SourceLocation::default());
                 let other = format!("{range}={}", etcd.value(range));
                 etcd.report(&[flag, range], ignored.arg("name", flag).arg("other", other));
             }
@@ -196,7 +197,7 @@ fn check_etcd(etcd: &mut ComponentSettings<'_>) {
         return;
     }
     if etcd.amount(timeout) < 5 * etcd.amount(interval) {
-        let warning = Diagnostic::warning(&ELECTION_TIMEOUT_TOO_SHORT, Place::default());
+        let warning = Diagnostic::warning(&ELECTION_TIMEOUT_TOO_SHORT, SourceLocation::default());
         let warning =
             warning.arg("timeout", etcd.value(timeout)).arg("interval", etcd.value(interval));
         etcd.report(&flags, warning);

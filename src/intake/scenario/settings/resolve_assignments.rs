@@ -6,7 +6,7 @@ use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Severity};
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::schema::Scalar;
-use crate::scenario::source::Place;
+use crate::scenario::source::SourceLocation;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::CodeText;
 use crate::texts::diagnostics::component_flags::{self as texts, SettingOrigin};
@@ -59,7 +59,7 @@ impl Assignment {
 }
 
 pub(super) fn error(code: &'static CodeText) -> Diagnostic {
-    Diagnostic::error(code, Place::default())
+    Diagnostic::error(code, SourceLocation::default())
 }
 
 pub(super) fn not_simulated(name: &str, origin: SettingOrigin, component: &str) -> Diagnostic {

@@ -272,7 +272,7 @@ mod tests {
     use super::*;
     use crate::kernel::{Purpose, Slot};
     use crate::scenario::load::{action, load};
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
     use crate::scenario::{Overrides, template};
     use crate::texts::assert_pair;
 
@@ -302,7 +302,7 @@ mod tests {
 
     #[test]
     fn random_faults_round_trip_and_shrinking_terminates() {
-        let sources = Texts::new().with("t.ron", template(Lang::Tr));
+        let sources = InMemorySources::new().with("t.ron", template(Lang::Tr));
         let plan = load(&["t.ron"], &Overrides::default(), &sources).value.expect("the template");
         let targets = FaultTargets::of(&plan);
         let mut rng = Stream::new(1, Slot(0), Purpose::named("storm"));

@@ -1,137 +1,150 @@
 //! Parses bracketed RON values: lists, maps, tuples and structs.
 
-use super::super::lexer::Kind;
-use super::Parser;
+use super::super::lexer::RonTokenKind;
+use super::RonParser;
 use crate::diagnostic::Diagnostic;
 use crate::kernel::OrderedMap;
-use crate::source::{Place, Span};
-use crate::syntax_tree::{Entry, Name, Node, Value};
+use crate::source::{SourceLocation, Span};
+use crate::syntax_tree::{Identifier, MapEntry, SyntaxNode, Value};
 use crate::texts::diagnostics::SecondaryLabel;
 use crate::texts::diagnostics::ron_syntax::{self, RonTokenName as Word};
 
-impl Parser<'_> {
-    pub(super) fn list(&mut self) -> Option<Node> {
+impl RonParser<'_> {
+    pub(super) fn list(&mut self) -> Option<SyntaxNode> {
         let open = self.enter()?;
         let (items, _) = self.items(open, ']', false);
         self.node(Span::new(open.start, self.last_end()), Value::Seq(items))
     }
 
-    /// Values in order. With `then_fields`, they end where values by name begin: true then.
-    fn items(&mut self, open: Span, close: char, then_fields: bool) -> (Vec<Node>, bool) {
+    /// Parses positional values. With `then_fields`, stops at the first named one and returns `true`.
+    fn items(&mut self, open: Span, close: char, then_fields: bool) -> (Vec<SyntaxNode>, bool) {
         let mut items = Vec::new();
         while !self.at_end() {
             if then_fields && !items.is_empty() && self.is_at_field() {
                 return (items, true);
             }
-            let before = self.at;
+            let before = self.position;
             match self.value() {
                 Some(item) => items.push(item),
-                None if self.at == before => self.skip(),
+                None if self.position == before => self.skip(),
                 None => {}
             }
-            if matches!(self.peek(), Kind::Colon) && close == ')' {
+            if matches!(self.peek(), RonTokenKind::Colon) && close == ')' {
                 items.pop();
-                self.mixed();
+                self.report_mixed_arguments();
             }
-            if !self.more(open, close) {
+            if !self.advance_to_next_item(open, close) {
                 return (items, false);
             }
         }
-        self.closed(open, close);
+        self.close_bracket(open, close);
         (items, false)
     }
 
-    /// `(1, at: "60s")`: values by name need a word in front of the bracket that says whose they are.
-    fn mixed(&mut self) {
-        let before = self.at.checked_sub(1).and_then(|at| self.tokens.get(at));
+    /// `(1, at: "60s")`: positional and named values can be mixed only in a named call.
+    fn report_mixed_arguments(&mut self) {
+        let before = self.position.checked_sub(1).and_then(|at| self.tokens.get(at));
         let span = before.map_or(self.span(), |token| token.span);
         self.report(&ron_syntax::RON_MIXED, span);
         self.skip();
     }
 
-    pub(super) fn map(&mut self) -> Option<Node> {
+    pub(super) fn map(&mut self) -> Option<SyntaxNode> {
         let open = self.enter()?;
         let mut entries = Vec::new();
-        let mut known = OrderedMap::new();
+        let mut keys = OrderedMap::new();
         while !self.at_end() {
             let key = match self.peek().clone() {
-                Kind::Str(text) | Kind::Word(text) => Some(text),
-                Kind::Int(number) => Some(number.to_string()),
-                Kind::Float(_) | Kind::Bad | Kind::Comma | Kind::Colon => None,
-                Kind::Open(_) | Kind::Close(_) | Kind::End => None,
+                RonTokenKind::Str(text) | RonTokenKind::Word(text) => Some(text),
+                RonTokenKind::Int(number) => Some(number.to_string()),
+                RonTokenKind::Float(_)
+                | RonTokenKind::Bad
+                | RonTokenKind::Comma
+                | RonTokenKind::Colon => None,
+                RonTokenKind::Open(_) | RonTokenKind::Close(_) | RonTokenKind::End => None,
             };
             match key {
-                Some(key) => self.entry(key, &mut entries, &mut known),
+                Some(key) => self.entry(key, &mut entries, &mut keys),
                 None => {
-                    self.unexpected(Word::Key);
+                    self.report_unexpected(Word::Key);
                     self.skip();
                 }
             }
-            if !self.more(open, '}') {
+            if !self.advance_to_next_item(open, '}') {
                 return self.node(Span::new(open.start, self.last_end()), Value::Map(entries));
             }
         }
-        self.closed(open, '}');
+        self.close_bracket(open, '}');
         self.node(Span::new(open.start, self.last_end()), Value::Map(entries))
     }
 
     /// `( … )`, with or without a name in front: fields by name, or values in order.
-    pub(super) fn bracket(&mut self, name: Option<Name>) -> Option<Node> {
+    pub(super) fn tuple_or_struct(&mut self, name: Option<Identifier>) -> Option<SyntaxNode> {
         let start = name.as_ref().map(|name| name.span.start);
         let open = self.enter()?;
         let start = start.unwrap_or(open.start);
         let named = self.is_at_field();
-        // `Some(…)` holds one value, and the others are values: none of them has fields.
-        let bare = |name: &Name| matches!(name.text.as_str(), "Some" | "None" | "true" | "false");
-        if named && name.as_ref().is_some_and(bare) {
-            self.unexpected(Word::Value);
+        // These keywords cannot have named fields.
+        let is_keyword =
+            |name: &Identifier| matches!(name.text.as_str(), "Some" | "None" | "true" | "false");
+        if named && name.as_ref().is_some_and(is_keyword) {
+            self.report_unexpected(Word::Value);
         }
         if named {
             let fields = self.fields(open, Vec::new());
             return self.node(Span::new(start, self.last_end()), Value::Fields(name, fields));
         }
-        let calls = name.as_ref().is_some_and(|name| !bare(name));
-        let (items, then_fields) = self.items(open, ')', calls);
+        let is_call = name.as_ref().is_some_and(|name| !is_keyword(name));
+        let (items, then_fields) = self.items(open, ')', is_call);
         let value = if then_fields {
-            // `crash(node("n1"), for: "30s")`: not RON, but what everybody writes.
-            Value::Fields(name, self.fields(open, items.into_iter().map(Entry::in_order).collect()))
+            // `crash(node("n1"), for: "30s")` is not standard RON, but it is commonly written.
+            Value::Fields(
+                name,
+                self.fields(open, items.into_iter().map(MapEntry::positional).collect()),
+            )
         } else {
             Value::Tuple(name, items)
         };
         self.node(Span::new(start, self.last_end()), value)
     }
 
-    /// `name: …`, or a slip that means the same.
+    /// Whether the next tokens are `name:` or a mistyped equivalent.
     fn is_at_field(&self) -> bool {
-        let colon = matches!(self.peek_next(), Kind::Colon);
-        matches!(self.peek(), Kind::Word(_)) && (colon || self.looks_assigned())
+        let colon = matches!(self.peek_next(), RonTokenKind::Colon);
+        matches!(self.peek(), RonTokenKind::Word(_)) && (colon || self.looks_assigned())
     }
 
-    /// `title = "…"`: a slip, but surely a field.
+    /// Detects `title = "…"`, a mistyped field.
     fn looks_assigned(&self) -> bool {
-        matches!(self.peek_next(), Kind::Bad)
+        matches!(self.peek_next(), RonTokenKind::Bad)
     }
 
-    /// Values by name, after those in order.
-    fn fields(&mut self, open: Span, mut entries: Vec<Entry>) -> Vec<Entry> {
-        let mut known = OrderedMap::new();
+    /// Parses the named values that follow the positional ones.
+    fn fields(&mut self, open: Span, mut entries: Vec<MapEntry>) -> Vec<MapEntry> {
+        let mut keys = OrderedMap::new();
         while !self.at_end() {
             let kind = self.peek().clone();
-            if let Kind::Word(field) = kind {
-                self.entry(field, &mut entries, &mut known);
-            } else if matches!(kind, Kind::Str(_) | Kind::Int(_) | Kind::Float(_) | Kind::Open(_)) {
+            if let RonTokenKind::Word(field) = kind {
+                self.entry(field, &mut entries, &mut keys);
+            } else if matches!(
+                kind,
+                RonTokenKind::Str(_)
+                    | RonTokenKind::Int(_)
+                    | RonTokenKind::Float(_)
+                    | RonTokenKind::Open(_)
+            ) {
                 let span = self.span();
                 self.report(&ron_syntax::RON_MIXED, span);
                 self.skip();
             } else {
-                self.unexpected(Word::Field);
+                self.report_unexpected(Word::Field);
                 self.skip();
             }
-            if !self.more(open, ')') {
+            if !self.advance_to_next_item(open, ')') {
                 return entries;
             }
         }
-        self.closed(open, ')');
+        self.close_bracket(open, ')');
         entries
     }
 
@@ -139,49 +152,53 @@ impl Parser<'_> {
     fn entry(
         &mut self,
         key: String,
-        entries: &mut Vec<Entry>,
-        known: &mut OrderedMap<String, Span>,
+        entries: &mut Vec<MapEntry>,
+        keys: &mut OrderedMap<String, Span>,
     ) {
         let (_, key_span) = self.next();
         match self.peek() {
-            Kind::Colon => {
+            RonTokenKind::Colon => {
                 self.next();
             }
-            Kind::Bad => {
+            RonTokenKind::Bad => {
                 // Most likely `=`; it is reported already.
                 self.next();
             }
-            Kind::Comma | Kind::Close(_) | Kind::End => {
+            RonTokenKind::Comma | RonTokenKind::Close(_) | RonTokenKind::End => {
                 self.report(&ron_syntax::RON_COLON, key_span);
                 return;
             }
-            Kind::Open(_) | Kind::Str(_) | Kind::Int(_) | Kind::Float(_) | Kind::Word(_) => {
+            RonTokenKind::Open(_)
+            | RonTokenKind::Str(_)
+            | RonTokenKind::Int(_)
+            | RonTokenKind::Float(_)
+            | RonTokenKind::Word(_) => {
                 self.report(&ron_syntax::RON_COLON, key_span);
             }
         }
-        let before = self.at;
+        let before = self.position;
         let Some(value) = self.value() else {
-            if self.at == before {
+            if self.position == before {
                 self.skip();
             }
-            // The field is there, only its value is broken: nobody shall say that it is missing.
+            // Keep the field with a placeholder value, so that it is not also reported as missing.
             let span = Span::new(key_span.end, key_span.end);
-            entries.push(Entry {
+            entries.push(MapEntry {
                 key,
                 key_span,
-                value: Node { id: Node::BROKEN, span, value: Value::Null },
+                value: SyntaxNode { id: SyntaxNode::BROKEN, span, value: Value::Null },
             });
             return;
         };
-        if let Some(first) = known.get(&key) {
-            let place = Place { file: self.id, span: key_span };
-            let again = Diagnostic::error(&ron_syntax::RON_DUPLICATE, place)
+        if let Some(first) = keys.get(&key) {
+            let location = SourceLocation { file: self.id, span: key_span };
+            let duplicate = Diagnostic::error(&ron_syntax::RON_DUPLICATE, location)
                 .arg("key", key)
-                .also(Place { file: self.id, span: *first }, SecondaryLabel::FirstHere);
-            self.found.push(again);
+                .also(SourceLocation { file: self.id, span: *first }, SecondaryLabel::FirstHere);
+            self.diagnostics.push(duplicate);
             return;
         }
-        known.insert(key.clone(), key_span);
-        entries.push(Entry { key, key_span, value });
+        keys.insert(key.clone(), key_span);
+        entries.push(MapEntry { key, key_span, value });
     }
 }

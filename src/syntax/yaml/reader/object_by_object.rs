@@ -1,77 +1,87 @@
 //! Reads a text object by object, so that the tree of a whole `List` is never in memory.
 //!
-//! This is an attempt. It ends at the first thing that deserves a finding; the caller then forgets
-//! what it was given and reads the text as a whole.
+//! This is a fast path. It aborts at the first diagnostic; the caller then discards the partial results and
+//! parses the whole text.
 
 use saphyr_parser::Event;
 
-use super::{Builder, Open, Whole};
+use super::{FileReader, PartialCollection, TreeBuilder};
 use crate::limits;
 use crate::source::{FileId, SourceFile, Span};
-use crate::syntax_tree::{Entry, Node};
+use crate::syntax_tree::{MapEntry, SyntaxNode};
 use crate::yaml::{block_sections, json_reader, text_prescan};
 
-/// A part of a text that is finished.
+/// A completely parsed part of a file.
 #[doc(hidden)]
 #[derive(Debug)]
-pub enum Piece<'a> {
-    /// The entries of a document that stand before its `items`, and one of those items.
-    Item(&'a [Entry], Node),
-    /// A document, after its items and without them.
-    Document(Node),
+pub enum DocumentPart<'a> {
+    /// The document's entries that precede `items`, and one item.
+    Item(&'a [MapEntry], SyntaxNode),
+    /// A document without its items, emitted after them.
+    Document(SyntaxNode),
 }
 
-/// Hands every piece of a file to `take`, which may end the reading with `None`.
+/// Passes every part of a file to `sink`, which can return `None` to stop.
 ///
-/// Empty documents are left out. `None`: the text must be read with [`super::read`].
+/// Skips empty documents. Returns `None` if the text must be parsed with [`super::read`].
 #[doc(hidden)]
-pub fn read_pieces(file: &SourceFile, take: &mut dyn FnMut(Piece<'_>) -> Option<()>) -> Option<()> {
+pub fn read_streaming(
+    file: &SourceFile,
+    sink: &mut dyn FnMut(DocumentPart<'_>) -> Option<()>,
+) -> Option<()> {
     let (text, id) = (file.text.as_str(), FileId::default());
-    if text_prescan::refusal(text, (id, 0)).is_some() || !block_sections::has_usual_characters(text)
+    if text_prescan::check_limits(text, (id, 0)).is_some()
+        || !block_sections::has_only_supported_chars(text)
     {
         return None;
     }
-    let whole = Whole { file, id, ids: 0, copies: Some(0), documents: Vec::new() };
-    let mut pieces = Pieces { builder: Builder::new(&whole, file.whole()), documents: 0, take };
-    for part in text_prescan::documents(text, 0) {
+    let reader = FileReader { file, id, last_id: 0, copy_budget: Some(0), documents: Vec::new() };
+    let mut stream =
+        StreamingReader { builder: TreeBuilder::new(&reader, file.whole()), documents: 0, sink };
+    for part in text_prescan::split_documents(text, 0) {
         let text = &text[..part.end];
         if part.start == 0 && text.trim_start().starts_with('{') {
-            json_reader::read(text, 0, &mut |event, span| pieces.event(event, span).is_some())
-                .ok()?;
+            json_reader::read(text, 0, &mut |event, span| {
+                stream.handle_event(event, span).is_some()
+            })
+            .ok()?;
         } else {
-            block_sections::read(text, part.start, &mut |event, span| pieces.event(event, span))?;
+            block_sections::read(text, part.start, &mut |event, span| {
+                stream.handle_event(event, span)
+            })?;
         }
     }
     Some(())
 }
 
-struct Pieces<'t, 'r> {
-    builder: Builder<'t>,
+struct StreamingReader<'t, 'r> {
+    builder: TreeBuilder<'t>,
     documents: usize,
-    take: &'r mut dyn FnMut(Piece<'_>) -> Option<()>,
+    sink: &'r mut dyn FnMut(DocumentPart<'_>) -> Option<()>,
 }
 
-impl Pieces<'_, '_> {
-    fn event(&mut self, event: Event<'_>, span: Span) -> Option<()> {
+impl StreamingReader<'_, '_> {
+    fn handle_event(&mut self, event: Event<'_>, span: Span) -> Option<()> {
         let builder = &mut self.builder;
-        builder.take(event, span).ok()?;
+        builder.handle_event(event, span).ok()?;
         if builder.stack.len() > 2 {
             return Some(());
         }
-        if builder.found.iter().next().is_some() {
+        if builder.diagnostics.iter().next().is_some() {
             return None;
         }
         if builder.is_between_items()
             && let [root, list] = builder.stack.as_mut_slice()
-            && let (Open::Map { entries, .. }, Open::Seq(items)) = (&root.open, &mut list.open)
+            && let (PartialCollection::Map { entries, .. }, PartialCollection::Seq(items)) =
+                (&root.collection, &mut list.collection)
             && let Some(item) = items.pop()
         {
-            return (self.take)(Piece::Item(entries, item));
+            return (self.sink)(DocumentPart::Item(entries, item));
         }
         let Some(document) = builder.documents.pop() else { return Some(()) };
         builder.part.start = document.root.span.end;
         self.documents += 1;
         (self.documents < limits::DOCUMENTS).then_some(())?;
-        (self.take)(Piece::Document(document.root))
+        (self.sink)(DocumentPart::Document(document.root))
     }
 }

@@ -2,25 +2,25 @@
 
 use super::*;
 use crate::render_diagnostics::all_to_text;
-use crate::source::Files;
+use crate::source::SourceFiles;
 use crate::texts::Lang;
 
-fn parse(text: &str) -> (Vec<Document>, String, Files) {
-    let mut files = Files::new();
+fn parse(text: &str) -> (Vec<YamlDocument>, String, SourceFiles) {
+    let mut files = SourceFiles::new();
     let id = files.add("a.yaml", text);
-    let mut found = Diagnostics::new();
+    let mut diagnostics = Diagnostics::new();
     let file = files.get(id).cloned();
     let documents =
-        file.map(|file| read(&file, (id, file.whole()), &mut found)).unwrap_or_default();
-    let shown = all_to_text(&found.into_sorted(), &files, Lang::En);
-    (documents, shown, files)
+        file.map(|file| read(&file, (id, file.whole()), &mut diagnostics)).unwrap_or_default();
+    let output = all_to_text(&diagnostics.into_sorted(), &files, Lang::En);
+    (documents, output, files)
 }
 
 #[test]
-fn values_know_their_places() {
+fn values_have_correct_spans() {
     let text = "a:\n  ğ: [1, 'iki']\n  b: deneme  # yorum\nc: |\n  x\n";
-    let (documents, shown, files) = parse(text);
-    assert_eq!(shown, "");
+    let (documents, output, files) = parse(text);
+    assert_eq!(output, "");
     let file = files.get(FileId(0)).cloned().unwrap();
     let root = &documents[0].root;
     let list = root.at(&["a", "ğ"]).unwrap();
@@ -32,27 +32,27 @@ fn values_know_their_places() {
 }
 
 #[test]
-fn anchors_and_merges_unfold() {
-    let (documents, shown, _) =
+fn anchors_and_merge_keys_are_expanded() {
+    let (documents, output, _) =
         parse("base: &b {x: 1, z: 2}\nother:\n  <<: *b\n  z: 3\nlist: [*b]\n");
-    assert_eq!(shown, "");
+    assert_eq!(output, "");
     let other = documents[0].root.get("other").unwrap();
-    assert_eq!(other.get("x").and_then(Node::int), Some(1));
-    assert_eq!(other.get("z").and_then(Node::int), Some(3));
+    assert_eq!(other.get("x").and_then(SyntaxNode::int), Some(1));
+    assert_eq!(other.get("z").and_then(SyntaxNode::int), Some(3));
     assert_eq!(documents[0].root.get("list").unwrap().items()[0].entries().len(), 2);
 }
 
 #[test]
-fn a_bad_document_does_not_hide_the_next_one() {
-    let (documents, shown, _) = parse("a: 'x\n---\nb: 1\nb: 2\n---\n- c: 1\n d: 2\n---\ne: 1\n");
-    assert_eq!(documents.len(), 2, "{shown}");
-    assert!(shown.contains("P0105") && shown.contains("P0107"), "{shown}");
+fn parsing_continues_after_an_invalid_document() {
+    let (documents, output, _) = parse("a: 'x\n---\nb: 1\nb: 2\n---\n- c: 1\n d: 2\n---\ne: 1\n");
+    assert_eq!(documents.len(), 2, "{output}");
+    assert!(output.contains("P0105") && output.contains("P0107"), "{output}");
 }
 
 #[test]
-fn what_kubectl_reads_is_read() {
-    // Each was given to `kubectl label --local`.
-    let rows = [
+fn accepts_the_same_lenient_syntax_as_kubectl() {
+    // Each case was checked with `kubectl label --local`.
+    let cases = [
         ("a: [\n\"b\"\n]\n", r#"{"a":["b"]}"#),
         (
             "a: {\nb: c, # }\n'd': [\ne f\ng,\n], h: it's\n}\ni: j\n",
@@ -66,53 +66,53 @@ fn what_kubectl_reads_is_read() {
         ("a:\tb\nc:\t'd'\n", r#"{"a":"b","c":"d"}"#),
         ("a: 1\nb: 2\na: 3\n", r#"{"a":3,"b":2}"#),
     ];
-    for (text, wanted) in rows {
-        let (documents, shown, _) = parse(text);
-        let read = documents.first().map(|one| json(&one.root).to_string());
-        assert_eq!(read.unwrap_or_default(), wanted, "{text}{shown}");
+    for (text, expected) in cases {
+        let (documents, output, _) = parse(text);
+        let actual = documents.first().map(|document| to_json(&document.root).to_string());
+        assert_eq!(actual.unwrap_or_default(), expected, "{text}{output}");
     }
-    let (documents, shown, files) = parse("a: 1\n---\n\u{feff}b: [\n2 ]\nc: ş\n");
-    assert_eq!((documents.len(), shown.as_str()), (2, ""));
-    let letter = documents[1].root.get("c").unwrap().span;
-    assert_eq!(files.get(FileId(0)).unwrap().slice(letter), "ş");
+    let (documents, output, files) = parse("a: 1\n---\n\u{feff}b: [\n2 ]\nc: ş\n");
+    assert_eq!((documents.len(), output.as_str()), (2, ""));
+    let span = documents[1].root.get("c").unwrap().span;
+    assert_eq!(files.get(FileId(0)).unwrap().slice(span), "ş");
 }
 
-fn json(node: &Node) -> serde_json::Value {
+fn to_json(node: &SyntaxNode) -> serde_json::Value {
     if let Value::Map(entries) = &node.value {
-        return entries.iter().map(|entry| (entry.key.clone(), json(&entry.value))).collect();
+        return entries.iter().map(|entry| (entry.key.clone(), to_json(&entry.value))).collect();
     }
     if let Value::Seq(items) = &node.value {
-        return items.iter().map(json).collect();
+        return items.iter().map(to_json).collect();
     }
     let number = node.int().map(|number| i64::try_from(number).unwrap().into());
     number.or(node.text().map(Into::into)).unwrap_or_default()
 }
 
 #[test]
-fn an_open_bracket_is_told_where_it_was_noticed() {
-    let (documents, shown, _) = parse("a: [1, 2\nb: 3\nc: 4\n---\nd: 5\n");
-    assert_eq!(documents.len(), 1, "{shown}");
-    assert!(shown.contains("P0106") && shown.contains("a.yaml:2:2"), "{shown}");
+fn unclosed_bracket_is_reported_at_the_next_key() {
+    let (documents, output, _) = parse("a: [1, 2\nb: 3\nc: 4\n---\nd: 5\n");
+    assert_eq!(documents.len(), 1, "{output}");
+    assert!(output.contains("P0106") && output.contains("a.yaml:2:2"), "{output}");
 }
 
 #[test]
-fn bombs_and_wells_are_refused() {
+fn alias_bombs_and_deep_nesting_are_rejected() {
     let mut bomb = String::from("a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n");
     for level in 1..9 {
-        let before = format!("*a{}, ", level - 1).repeat(10);
-        bomb.push_str(&format!("a{level}: &a{level} [{before}]\n"));
+        let aliases = format!("*a{}, ", level - 1).repeat(10);
+        bomb.push_str(&format!("a{level}: &a{level} [{aliases}]\n"));
     }
     for text in [bomb, "[".repeat(5000), "- ".repeat(5000)] {
-        let (_, shown, _) = parse(&text);
-        assert!(shown.contains("P0109") || shown.contains("P0106"), "{shown}");
+        let (_, output, _) = parse(&text);
+        assert!(output.contains("P0109") || output.contains("P0106"), "{output}");
     }
 }
 
 #[test]
-fn tags_of_yaml_itself_are_understood() {
-    let (documents, shown, _) = parse("a: !!str 80\nb: !!int '80'\nc: !secret x\n");
+fn core_tags_are_resolved() {
+    let (documents, output, _) = parse("a: !!str 80\nb: !!int '80'\nc: !secret x\n");
     let root = &documents[0].root;
-    assert_eq!(root.get("a").and_then(Node::text), Some("80"));
-    assert_eq!(root.get("b").and_then(Node::int), Some(80));
-    assert!(shown.contains("P0112"), "{shown}");
+    assert_eq!(root.get("a").and_then(SyntaxNode::text), Some("80"));
+    assert_eq!(root.get("b").and_then(SyntaxNode::int), Some(80));
+    assert!(output.contains("P0112"), "{output}");
 }

@@ -3,9 +3,9 @@
 //!
 //! Source: the fields that are pointers in kubernetes/api:*/v1/types.go, and their validation.
 
-use super::{Cx, push};
+use super::{DeserializeContext, push};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::syntax_tree::{Node, Value};
+use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::texts::diagnostics::api_validation;
 
 /// Pairs of a kind (empty for any) and a field path suffix without list indexes.
@@ -24,13 +24,22 @@ const NEVER_EMPTY: &[(&str, &str)] = &[
 ];
 
 /// Reports fields that are present but empty.
-pub(in super::super) fn check_empty(kind: &str, root: &Node, cx: &mut Cx<'_>) {
+pub(in super::super) fn check_empty(
+    kind: &str,
+    root: &SyntaxNode,
+    cx: &mut DeserializeContext<'_>,
+) {
     let suffixes = NEVER_EMPTY.iter().filter(|(owner, _)| ["", kind].contains(owner));
     let suffixes: Vec<&str> = suffixes.map(|(_, suffix)| *suffix).collect();
     check_node(root, &mut Vec::new(), &suffixes, cx);
 }
 
-fn check_node<'n>(node: &'n Node, path: &mut Vec<&'n str>, suffixes: &[&str], cx: &mut Cx<'_>) {
+fn check_node<'n>(
+    node: &'n SyntaxNode,
+    path: &mut Vec<&'n str>,
+    suffixes: &[&str],
+    cx: &mut DeserializeContext<'_>,
+) {
     let is_empty = node.text() == Some("") || node.value == Value::Int(0);
     if is_empty
         && suffixes.iter().any(|suffix| path.ends_with(&suffix.split('.').collect::<Vec<_>>()))

@@ -1,12 +1,12 @@
 //! Checks that an object has a name.
 
-use super::{Cx, push};
+use super::{DeserializeContext, push};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::syntax_tree::Node;
+use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::diagnostics::schema_mismatch;
 
 /// Requires `name` or `generateName`.
-pub(in super::super) fn check_name(root: &Node, cx: &mut Cx<'_>) {
+pub(in super::super) fn check_name(root: &SyntaxNode, cx: &mut DeserializeContext<'_>) {
     let has = |field| root.at(&["metadata", field]).is_some();
     if has("name") || has("generateName") {
         return;

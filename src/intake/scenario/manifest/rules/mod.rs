@@ -19,13 +19,18 @@ pub(super) use missing_name::check_name;
 pub(super) use secret_data::is_base64;
 
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::syntax_tree::Node;
-use crate::scenario::syntax_tree::deserializer::Cx;
-use crate::scenario::syntax_tree::value_path::Path;
+use crate::scenario::syntax_tree::SyntaxNode;
+use crate::scenario::syntax_tree::deserializer::DeserializeContext;
+use crate::scenario::syntax_tree::value_path::ValuePath;
 use crate::texts::diagnostics::schema_mismatch;
 
 /// Applies every rule for the struct called `owner` to its node.
-pub fn check(owner: &str, node: &Node, path: &Path<'_>, cx: &mut Cx<'_>) {
+pub fn check(
+    owner: &str,
+    node: &SyntaxNode,
+    path: &ValuePath<'_>,
+    cx: &mut DeserializeContext<'_>,
+) {
     match owner {
         "ServicePort" => node_port_range::check_node_port(node, cx),
         "Secret" => secret_data::check_secret_data(node, cx),
@@ -39,8 +44,14 @@ pub fn check(owner: &str, node: &Node, path: &Path<'_>, cx: &mut Cx<'_>) {
 }
 
 /// Checks fields that the typed object always has, so API validation cannot detect their absence.
-fn require_fields(node: &Node, fields: &[&str], path: &Path<'_>, cx: &mut Cx<'_>) {
-    let is_missing = |field: &&&str| node.get(field).and_then(Node::text).is_none_or(str::is_empty);
+fn require_fields(
+    node: &SyntaxNode,
+    fields: &[&str],
+    path: &ValuePath<'_>,
+    cx: &mut DeserializeContext<'_>,
+) {
+    let is_missing =
+        |field: &&&str| node.get(field).and_then(SyntaxNode::text).is_none_or(str::is_empty);
     for field in fields.iter().filter(is_missing) {
         let head = node.entries().first().map_or(node.span, |entry| entry.key_span);
         let missing = Diagnostic::error(&schema_mismatch::MISSING_FIELD, cx.place(head));
@@ -48,6 +59,6 @@ fn require_fields(node: &Node, fields: &[&str], path: &Path<'_>, cx: &mut Cx<'_>
     }
 }
 
-fn push(cx: &mut Cx<'_>, diagnostic: Diagnostic) {
+fn push(cx: &mut DeserializeContext<'_>, diagnostic: Diagnostic) {
     cx.found.push(diagnostic);
 }

@@ -1,8 +1,8 @@
 //! Checks the range of node ports, which an allocator enforces rather than API validation.
 
-use super::{Cx, push};
+use super::{DeserializeContext, push};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::syntax_tree::Node;
+use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::diagnostics::api_validation;
 
 /// The range of node ports (`--service-node-port-range`).
@@ -10,7 +10,7 @@ use crate::texts::diagnostics::api_validation;
 const NODE_PORTS: std::ops::RangeInclusive<i64> = 30_000..=32_767;
 
 /// Zero means unset.
-pub(super) fn check_node_port(port: &Node, cx: &mut Cx<'_>) {
+pub(super) fn check_node_port(port: &SyntaxNode, cx: &mut DeserializeContext<'_>) {
     let Some(node) = port.get("nodePort") else { return };
     let number = node.int().and_then(|number| i64::try_from(number).ok());
     if let Some(number) = number.filter(|number| *number != 0 && !NODE_PORTS.contains(number)) {

@@ -1,14 +1,14 @@
 //! Checks the data of Secrets.
 
-use super::{Cx, push};
+use super::{DeserializeContext, push};
 use crate::api::base64;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::syntax_tree::Node;
+use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::diagnostics::api_validation;
 
 /// Values under `data` are base64; plain text belongs under `stringData`.
-pub(super) fn check_secret_data(secret: &Node, cx: &mut Cx<'_>) {
-    for entry in secret.get("data").map(Node::entries).unwrap_or_default() {
+pub(super) fn check_secret_data(secret: &SyntaxNode, cx: &mut DeserializeContext<'_>) {
+    for entry in secret.get("data").map(SyntaxNode::entries).unwrap_or_default() {
         let Some(text) = entry.value.text().filter(|text| !is_base64(text)) else { continue };
         cx.spoil(&entry.value);
         let bad = Diagnostic::error(&api_validation::BAD_BASE64, cx.place(entry.value.span));

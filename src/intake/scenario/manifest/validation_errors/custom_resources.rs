@@ -13,8 +13,8 @@ use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::manifest::{Manifest, ManifestObject};
-use crate::scenario::source::Files;
-use crate::scenario::syntax_tree::deserializer::Cx;
+use crate::scenario::source::SourceFiles;
+use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::texts::diagnostics::schema_mismatch;
 
 /// Upstream's field path for the object itself.
@@ -26,7 +26,7 @@ const ROOT_PATH: &str = "<nil>";
 pub(crate) fn check_custom_resources<'a>(
     manifests: &[&'a Manifest],
     existing: impl IntoIterator<Item = &'a Object>,
-    files: &Files,
+    files: &SourceFiles,
     diagnostics: &mut Diagnostics,
 ) {
     let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
@@ -54,11 +54,11 @@ pub(crate) fn check_custom_resources<'a>(
 fn validate_resource(
     item: &ManifestObject,
     definition: &Unstructured,
-    files: &Files,
+    files: &SourceFiles,
     diagnostics: &mut Diagnostics,
 ) {
     let Some(file) = files.get(item.place.file) else { return };
-    let cx = Cx::new(file, item.place.file);
+    let cx = DeserializeContext::new(file, item.place.file);
     let mut object = item.object.clone();
     if custom_resources::has_status_subresource(definition, &object) {
         object.meta_mut().rest.set("status", None);
@@ -75,7 +75,11 @@ fn validate_resource(
     }
 }
 
-fn field_error_diagnostic(mut error: FieldError, item: &ManifestObject, cx: &Cx<'_>) -> Diagnostic {
+fn field_error_diagnostic(
+    mut error: FieldError,
+    item: &ManifestObject,
+    cx: &DeserializeContext<'_>,
+) -> Diagnostic {
     let is_root = error.path == ROOT_PATH;
     if is_root {
         error.path.clear();
@@ -91,7 +95,7 @@ fn unknown_field(
     path: &str,
     item: &ManifestObject,
     definition: &Unstructured,
-    cx: &Cx<'_>,
+    cx: &DeserializeContext<'_>,
 ) -> Diagnostic {
     let kind = item.object.kind();
     let (owner, field) = path.rsplit_once('.').unwrap_or(("", path));
@@ -127,7 +131,7 @@ fn schema_field_names<'d>(definition: &'d Unstructured, kind: Kind, path: &str) 
 mod tests {
     use crate::scenario::diagnostic::Severity;
     use crate::scenario::load::{Overrides, load};
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
 
     const DEFINITION: &str = r#"
 apiVersion: apiextensions.k8s.io/v1
@@ -162,7 +166,7 @@ spec:
         let route = format!(
             "apiVersion: {group}/v1\nkind: Route\nmetadata: {{name: a}}\n{spec}\nstatus: {{}}\n"
         );
-        let sources = Texts::new().with("d.yaml", definition).with("r.yaml", route);
+        let sources = InMemorySources::new().with("d.yaml", definition).with("r.yaml", route);
         let loaded = load(&["d.yaml", "r.yaml"], &Overrides::default(), &sources);
         let errors = loaded.diagnostics.iter().filter(|error| error.severity == Severity::Error);
         let all = errors.map(|error| {

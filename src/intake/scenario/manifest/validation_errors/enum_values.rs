@@ -9,21 +9,21 @@ use super::super::accepted_kinds::KindRow;
 use super::super::json_to_api_types;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
-use crate::scenario::syntax_tree::Node;
-use crate::scenario::syntax_tree::deserializer::Cx;
+use crate::scenario::syntax_tree::SyntaxNode;
+use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::texts::diagnostics::schema_mismatch;
 
 /// Replaces the occurrence being tested. No enum has this variant.
 const SENTINEL: &str = "\u{1}";
 
 /// A node with the invalid value, its field path and its JSON pointer.
-type ValueOccurrence<'n> = (&'n Node, String, String);
+type ValueOccurrence<'n> = (&'n SyntaxNode, String, String);
 
 /// Reports the value named in `error` and excludes it from parsing. Returns whether it was found.
 pub(super) fn report_unknown_variant(
     error: &str,
-    (row, root, json): (&KindRow, &Node, &Json),
-    cx: &mut Cx<'_>,
+    (row, root, json): (&KindRow, &SyntaxNode, &Json),
+    cx: &mut DeserializeContext<'_>,
 ) -> bool {
     // unknown variant `always`, expected one of `Always`, `OnFailure`, `Never`
     let Some(rest) = error.strip_prefix("unknown variant `") else { return false };

@@ -1,16 +1,16 @@
 //! Resolves a Kubernetes field path to a node of the syntax tree.
 
 use crate::scenario::source::Span;
-use crate::scenario::syntax_tree::{Entry, Node, Value};
+use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 
 /// The result of resolving a field path in a document.
 pub(super) struct FieldLocation<'n> {
     /// The display path, such as `spec.template.metadata.labels`.
     pub(super) path: String,
     /// The nodes along the path that exist.
-    nodes: Vec<&'n Node>,
+    nodes: Vec<&'n SyntaxNode>,
     /// The last key that exists.
-    key: Option<&'n Entry>,
+    key: Option<&'n MapEntry>,
     /// The number of path segments that do not exist.
     missing: usize,
     /// The length of `path` up to and including the first missing segment.
@@ -50,7 +50,7 @@ fn path_segments(path: &str) -> impl Iterator<Item = ErrorPathSegment<'_>> {
 
 impl<'n> FieldLocation<'n> {
     /// Resolves a path from the root of an object.
-    pub(super) fn find(root: &'n Node, path: &str) -> FieldLocation<'n> {
+    pub(super) fn find(root: &'n SyntaxNode, path: &str) -> FieldLocation<'n> {
         let mut location = FieldLocation {
             path: String::new(),
             nodes: vec![root],
@@ -82,7 +82,7 @@ impl<'n> FieldLocation<'n> {
         location
     }
 
-    fn last(&self) -> &'n Node {
+    fn last(&self) -> &'n SyntaxNode {
         self.nodes[self.nodes.len() - 1]
     }
 
@@ -124,16 +124,16 @@ impl<'n> FieldLocation<'n> {
         self.path.get(..self.first_missing).filter(|_| self.missing > 0).unwrap_or(&self.path)
     }
 
-    pub(super) fn node(&self) -> Option<&'n Node> {
+    pub(super) fn node(&self) -> Option<&'n SyntaxNode> {
         (self.missing == 0).then(|| self.last())
     }
 
-    pub(super) fn key(&self) -> Option<&'n Entry> {
+    pub(super) fn key(&self) -> Option<&'n MapEntry> {
         self.key.filter(|_| self.missing == 0)
     }
 
     /// The ancestor `up` levels above the field, or the nearest one that exists.
-    pub(super) fn ancestor(&self, up: usize) -> &'n Node {
+    pub(super) fn ancestor(&self, up: usize) -> &'n SyntaxNode {
         let last = self.nodes.len() - 1;
         self.nodes[last.saturating_sub(up.saturating_sub(self.missing))]
     }
@@ -156,6 +156,6 @@ impl<'n> FieldLocation<'n> {
     }
 }
 
-pub(super) fn first_key_span(node: &Node) -> Span {
+pub(super) fn first_key_span(node: &SyntaxNode) -> Span {
     node.entries().first().map_or(node.span, |entry| entry.key_span)
 }

@@ -9,12 +9,12 @@ use crate::api::validation::ErrorType::{
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::source::Span;
-use crate::scenario::syntax_tree::deserializer::Cx;
-use crate::scenario::syntax_tree::{Entry, Node, Value};
+use crate::scenario::syntax_tree::deserializer::DeserializeContext;
+use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::texts::diagnostics::{CodeText, SecondaryLabel, api_validation, schema_mismatch};
 
 /// Builds the diagnostics for an error, or none if it does not apply.
-type RuleReporter = fn(&LocatedFieldError<'_>, &Cx<'_>) -> Vec<Diagnostic>;
+type RuleReporter = fn(&LocatedFieldError<'_>, &DeserializeContext<'_>) -> Vec<Diagnostic>;
 
 /// Rows of (error type, path suffix, message prefix, reporter). The first that reports something wins.
 const REPORTERS: &[(ErrorType, &str, &str, RuleReporter)] = &[
@@ -78,7 +78,10 @@ const REPORTERS: &[(ErrorType, &str, &str, RuleReporter)] = &[
 ];
 
 /// The dedicated diagnostics for an error, if its rule has any.
-pub(super) fn rule_diagnostics(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+pub(super) fn rule_diagnostics(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let error = &issue.error;
     let fits = |(kind, path, detail, _): &&(ErrorType, &str, &str, RuleReporter)| {
         *kind == error.kind && error.path.ends_with(path) && error.detail.starts_with(detail)
@@ -109,13 +112,13 @@ fn suggest_valid_name(text: &str) -> Option<String> {
 fn error_at_value(
     code: &'static CodeText,
     issue: &LocatedFieldError<'_>,
-    cx: &Cx<'_>,
+    cx: &DeserializeContext<'_>,
 ) -> Diagnostic {
     Diagnostic::error(code, issue.location(cx)).arg("path", issue.field.path.as_str())
 }
 
-fn invalid_name(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
-    let Some(text) = issue.field.node().and_then(Node::text) else { return Vec::new() };
+fn invalid_name(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
+    let Some(text) = issue.field.node().and_then(SyntaxNode::text) else { return Vec::new() };
     let of_labels =
         ["a lowercase RFC 1123 label", "must not contain dots", "must be no more than 63 "];
     let is_label = of_labels.iter().any(|start| issue.error.detail.starts_with(start));
@@ -124,14 +127,20 @@ fn invalid_name(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     vec![bad.suggest(suggest_valid_name(text).filter(|better| fits(better)))]
 }
 
-fn invalid_port_name(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
-    let Some(text) = issue.field.node().and_then(Node::text) else { return Vec::new() };
+fn invalid_port_name(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
+    let Some(text) = issue.field.node().and_then(SyntaxNode::text) else { return Vec::new() };
     let bad = error_at_value(&api_validation::BAD_PORT_NAME, issue, cx).arg("found", text);
     vec![bad.suggest(suggest_valid_name(text).filter(|better| is_port_name(better)))]
 }
 
 /// The key is either in a label map or the value of a field.
-fn invalid_label_key(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn invalid_label_key(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let Some(node) = issue.field.node() else { return Vec::new() };
     let value = issue.value();
     // Annotation keys are validated in lower case.
@@ -147,7 +156,10 @@ fn invalid_label_key(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnost
     keys.map(|entry| bad(entry.key_span, &entry.key)).collect()
 }
 
-fn invalid_label_value(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn invalid_label_value(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let Some(node) = issue.field.node() else { return Vec::new() };
     let value = issue.value();
     let entries = node.entries().iter();
@@ -159,7 +171,7 @@ fn invalid_label_value(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagno
     bad.collect()
 }
 
-fn invalid_data_key(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn invalid_data_key(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let key = issue.value();
     let fields = ["data", "binaryData", "stringData"].into_iter();
     let entries = fields.filter_map(|field| Some((field, issue.root.get(field)?.entry(&key)?)));
@@ -171,7 +183,10 @@ fn invalid_data_key(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnosti
     bad.collect()
 }
 
-fn stuck_rolling_update(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn stuck_rolling_update(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let other = issue.field.ancestor(1).get("maxSurge");
     let stuck = Diagnostic::error(&api_validation::ROLLING_UPDATE_STUCK, issue.location(cx));
     other
@@ -180,17 +195,23 @@ fn stuck_rolling_update(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagn
         .collect()
 }
 
-fn conflicting_budget_bounds(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn conflicting_budget_bounds(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let spec = issue.field.ancestor(0);
     let both = spec.entry("minAvailable").zip(spec.entry("maxUnavailable"));
-    let bad = |(first, other): (&Entry, &Entry)| {
+    let bad = |(first, other): (&MapEntry, &MapEntry)| {
         Diagnostic::error(&api_validation::BUDGET_WITH_BOTH, cx.place(other.key_span))
             .also(cx.place(first.key_span), SecondaryLabel::FirstHere)
     };
     both.map(bad).into_iter().collect()
 }
 
-fn invalid_percentage(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn invalid_percentage(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let is_form = issue.error.detail.starts_with("a valid percent")
         || issue.error.detail.starts_with("must be greater than or equal to 0");
     let found = issue.source_value(cx);
@@ -198,12 +219,12 @@ fn invalid_percentage(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnos
     if is_form { vec![bad] } else { Vec::new() }
 }
 
-fn min_over_max(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn min_over_max(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let spec = issue.field.ancestor(1);
     let (Some(min), Some(max)) = (spec.get("minReplicas"), spec.get("maxReplicas")) else {
         return Vec::new();
     };
-    let number = |node: &Node| node.int().unwrap_or(0).to_string();
+    let number = |node: &SyntaxNode| node.int().unwrap_or(0).to_string();
     let bad = Diagnostic::error(&api_validation::MIN_OVER_MAX, cx.place(min.span))
         .arg("min", number(min))
         .arg("max", number(max));
@@ -211,7 +232,10 @@ fn min_over_max(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
 }
 
 /// The API server reports a missing version as an empty one.
-fn missing_target_version(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn missing_target_version(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     if issue.field.node().is_some() || issue.field.is_parent_missing() {
         return Vec::new();
     }
@@ -221,7 +245,10 @@ fn missing_target_version(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Dia
 }
 
 /// `must be less than or equal to cpu limit of 1500m`
-fn request_over_limit(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn request_over_limit(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let detail = issue.error.detail.strip_prefix("must be less than or equal to ");
     let Some((resource, max)) = detail.and_then(|detail| detail.split_once(" limit of ")) else {
         return Vec::new();
@@ -237,16 +264,22 @@ fn request_over_limit(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnos
     vec![over.also(cx.place(limit.span), SecondaryLabel::LimitHere)]
 }
 
-fn host_port_mismatch(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn host_port_mismatch(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let port = issue.field.ancestor(1).get("containerPort");
     let bad = Diagnostic::error(&api_validation::HOST_PORT_DIFFERS, issue.location(cx));
     port.map(|port| bad.also(cx.place(port.span), SecondaryLabel::OtherHere)).into_iter().collect()
 }
 
-fn privilege_conflict(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn privilege_conflict(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let context = issue.field.ancestor(0);
     let both = context.get("allowPrivilegeEscalation").zip(context.get("privileged"));
-    let bad = |(escalation, privileged): (&Node, &Node)| {
+    let bad = |(escalation, privileged): (&SyntaxNode, &SyntaxNode)| {
         Diagnostic::error(&api_validation::PRIVILEGED_ESCALATES, cx.place(escalation.span))
             .also(cx.place(privileged.span), SecondaryLabel::OtherHere)
     };
@@ -254,13 +287,16 @@ fn privilege_conflict(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnos
 }
 
 /// Reports each selector label that the template lacks.
-fn selector_mismatch(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn selector_mismatch(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let Some(spec) = issue.root.get("spec") else { return Vec::new() };
     let selector = spec.at(&["selector", "matchLabels"]).or(spec.get("selector"));
     let labels = spec.at(&["template", "metadata", "labels"]);
-    let present = labels.map(Node::entries).unwrap_or_default();
+    let present = labels.map(SyntaxNode::entries).unwrap_or_default();
     let template = spec.entry("template").map_or(spec.span, |entry| entry.key_span);
-    let mismatch = |entry: &Entry| {
+    let mismatch = |entry: &MapEntry| {
         let hit = present.iter().find(|label| label.key == entry.key);
         let want = entry.value.text()?;
         if hit.and_then(|label| label.value.text()) == Some(want) {
@@ -272,26 +308,26 @@ fn selector_mismatch(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnost
             .arg("label", format!("{}={want}", entry.key));
         Some(bad.also(cx.place(span), SecondaryLabel::LabelsHere))
     };
-    selector.map(Node::entries).unwrap_or_default().iter().filter_map(mismatch).collect()
+    selector.map(SyntaxNode::entries).unwrap_or_default().iter().filter_map(mismatch).collect()
 }
 
 /// The first line of a longer text, so that a caret does not run over a whole document.
-fn first_line(cx: &Cx<'_>, mut span: Span) -> Span {
+fn first_line(cx: &DeserializeContext<'_>, mut span: Span) -> Span {
     let text = cx.file.slice(span);
     span.end = span.start + text.find('\n').unwrap_or(text.len());
     span
 }
 
-fn empty_selector(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn empty_selector(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let key = issue.field.key().filter(|entry| !entry.value.entries().is_empty());
-    let empty = |entry: &Entry| {
+    let empty = |entry: &MapEntry| {
         Diagnostic::error(&api_validation::EMPTY_SELECTOR, cx.place(entry.key_span))
             .arg("path", issue.field.path.as_str())
     };
     key.map(empty).into_iter().collect()
 }
 
-fn invalid_schedule(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn invalid_schedule(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     vec![
         error_at_value(&api_validation::BAD_SCHEDULE, issue, cx)
             .arg("found", issue.source_value(cx)),
@@ -299,7 +335,7 @@ fn invalid_schedule(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnosti
 }
 
 /// `must be between 1 and 65535, inclusive`, `must be greater than 0`
-fn out_of_range(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn out_of_range(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let max = i32::MAX.to_string();
     let detail = issue.error.detail.trim_start_matches("must be ").trim_end_matches(", inclusive");
     let number = |text: &str| text.parse::<i64>().is_ok().then(|| text.to_owned());
@@ -329,7 +365,7 @@ fn out_of_range(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
 }
 
 /// Reports each repeated name. Containers and init containers share one namespace.
-fn duplicate_name(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn duplicate_name(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let Some((list, _)) = issue.error.path.rsplit_once('[') else { return Vec::new() };
     let (owner, field) = list.rsplit_once('.').unwrap_or(("", list));
     let (code, fields): (&CodeText, &[&str]) = match field {
@@ -342,7 +378,7 @@ fn duplicate_name(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic>
     };
     let owner = FieldLocation::find(issue.root, owner);
     let lists = fields.iter().filter_map(|field| owner.node()?.get(field));
-    let names = lists.flat_map(Node::items).filter_map(|item| item.get("name"));
+    let names = lists.flat_map(SyntaxNode::items).filter_map(|item| item.get("name"));
     let value = issue.value();
     let mut same: Vec<Span> =
         names.filter(|name| name.text() == Some(&value)).map(|name| name.span).collect();
@@ -355,35 +391,38 @@ fn duplicate_name(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic>
     others.iter().map(duplicate).collect()
 }
 
-fn unknown_volume(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn unknown_volume(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let offset =
         issue.error.path.rfind(".initContainers[").or(issue.error.path.rfind(".containers["));
     let Some(spec) = offset.and_then(|end| issue.error.path.get(..end)) else { return Vec::new() };
     let spec = FieldLocation::find(issue.root, spec);
     let volumes = spec.node().and_then(|spec| spec.get("volumes"));
-    let volumes = volumes.map(Node::items).unwrap_or_default();
+    let volumes = volumes.map(SyntaxNode::items).unwrap_or_default();
     let known: Vec<&str> = volumes.iter().filter_map(|node| node.get("name")?.text()).collect();
     let value = issue.value();
     let bad = Diagnostic::error(&api_validation::UNKNOWN_VOLUME, issue.location(cx));
     vec![bad.arg("name", value.as_str()).suggest(nearest(&value, known))]
 }
 
-fn forbidden_init_field(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
-    let bad = |entry: &Entry| {
+fn forbidden_init_field(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
+    let bad = |entry: &MapEntry| {
         Diagnostic::error(&api_validation::INIT_CONTAINER_FIELD_FORBIDDEN, cx.place(entry.key_span))
             .arg("field", entry.key.as_str())
     };
     issue.field.key().map(bad).into_iter().collect()
 }
 
-fn no_handler(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn no_handler(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let Some(probe) = issue.field.node() else { return Vec::new() };
     let bad =
         Diagnostic::error(&api_validation::PROBE_WITHOUT_HANDLER, cx.place(first_key_span(probe)));
     vec![bad.arg("path", issue.field.path.as_str())]
 }
 
-fn two_handlers(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn two_handlers(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let handlers = ["exec", "httpGet", "tcpSocket", "grpc"];
     let entries = issue.field.ancestor(1).entries().iter();
     let mut present = entries.filter(|entry| handlers.contains(&entry.key.as_str()));
@@ -399,35 +438,50 @@ fn restart_policy_span(issue: &LocatedFieldError<'_>) -> Span {
     issue.field.node().map_or_else(|| first_key_span(issue.field.ancestor(1)), |node| node.span)
 }
 
-fn invalid_job_restart_policy(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn invalid_job_restart_policy(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     vec![Diagnostic::error(
         &api_validation::JOB_RESTART_POLICY,
         cx.place(restart_policy_span(issue)),
     )]
 }
 
-fn invalid_restart_policy(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn invalid_restart_policy(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let bad =
         Diagnostic::error(&api_validation::RESTART_POLICY, cx.place(restart_policy_span(issue)));
     vec![bad.arg("kind", issue.kind).arg("found", issue.value())]
 }
 
-fn missing_service_ports(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn missing_service_ports(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let Some(spec) = issue.root.get("spec").filter(|_| issue.kind == "Service") else {
         return Vec::new();
     };
     vec![Diagnostic::error(&api_validation::SERVICE_WITHOUT_PORTS, cx.place(first_key_span(spec)))]
 }
 
-fn missing_external_name(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn missing_external_name(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let kind = issue.root.at(&["spec", "type"]);
-    let bad = |kind: &Node| {
+    let bad = |kind: &SyntaxNode| {
         Diagnostic::error(&api_validation::EXTERNAL_NAME_MISSING, cx.place(kind.span))
     };
     kind.map(bad).into_iter().collect()
 }
 
-fn missing_port_name(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn missing_port_name(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let is_port = issue.kind == "Service" && issue.error.path.starts_with("spec.ports[");
     let port = issue.field.ancestor(1);
     let bad = Diagnostic::error(&api_validation::PORT_NEEDS_NAME, cx.place(first_key_span(port)));
@@ -435,7 +489,10 @@ fn missing_port_name(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnost
 }
 
 /// `data[tls.key]`
-fn missing_secret_key(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn missing_secret_key(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let key = issue.error.path.strip_prefix("data[").and_then(|key| key.strip_suffix(']'));
     let (Some(key), Some(kind)) = (key, issue.root.get("type")) else { return Vec::new() };
     let bad = Diagnostic::error(&api_validation::SECRET_KEY_MISSING, cx.place(kind.span));
@@ -443,7 +500,10 @@ fn missing_secret_key(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnos
 }
 
 /// If the field is absent, reports it as missing instead.
-fn unsupported_value(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn unsupported_value(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     if issue.field.node().is_some() {
         vec![issue.generic_diagnostic(cx)]
     } else {
@@ -452,20 +512,23 @@ fn unsupported_value(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnost
 }
 
 /// The server reports a missing field as an invalid zero or empty value.
-fn missing_zero_value(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn missing_zero_value(
+    issue: &LocatedFieldError<'_>,
+    cx: &DeserializeContext<'_>,
+) -> Vec<Diagnostic> {
     let is_zero = ["0", "\"\""].contains(&issue.error.value.as_str());
     let is_missing = is_zero && issue.field.node().is_none() && !issue.field.is_parent_missing();
     if is_missing { missing_field(issue, cx) } else { Vec::new() }
 }
 
 /// A missing selector deserializes as an empty one.
-fn no_selector(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn no_selector(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     if issue.field.node().is_none() { missing_field(issue, cx) } else { Vec::new() }
 }
 
 /// Upstream reports port 0 as missing.
-fn zero_port(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
-    if issue.field.node().and_then(Node::int) != Some(0) {
+fn zero_port(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
+    if issue.field.node().and_then(SyntaxNode::int) != Some(0) {
         return Vec::new();
     }
     let bad = error_at_value(&schema_mismatch::OUT_OF_RANGE, issue, cx).arg("min", "1");
@@ -473,7 +536,7 @@ fn zero_port(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
 }
 
 /// Skipped if the cause was already reported: a parent of the wrong type, or a misspelled key.
-fn missing_field(issue: &LocatedFieldError<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+fn missing_field(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
     let field = issue.field.first_missing().rsplit('.').next().unwrap_or_default();
     let owner = issue.field.ancestor(1);
     // `path` is a real field, not a misspelling of `pathType`.

@@ -25,9 +25,9 @@ use crate::api::validation::{self, ErrorType, FieldError};
 use crate::api::{Object, Uid};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
-use crate::scenario::source::Place;
-use crate::scenario::syntax_tree::deserializer::{self, Cx};
-use crate::scenario::syntax_tree::{Entry, Node, Value};
+use crate::scenario::source::SourceLocation;
+use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
+use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::texts::diagnostics::{api_validation, schema_mismatch};
 pub(crate) use custom_resources::check_custom_resources;
 use locate_field_path::FieldLocation;
@@ -38,7 +38,7 @@ const MAX_ENUM_ERRORS: usize = 20;
 struct LocatedFieldError<'n> {
     error: FieldError,
     field: FieldLocation<'n>,
-    root: &'n Node,
+    root: &'n SyntaxNode,
     kind: &'n str,
 }
 
@@ -46,7 +46,7 @@ struct LocatedFieldError<'n> {
 ///
 /// Malformed values were already reported and are skipped, so that they do not hide other errors. In that
 /// case only rules with dedicated messages are reported, since others may fail because of the skipped values.
-pub(super) fn validate_document(row: &KindRow, root: &Node, cx: &mut Cx<'_>) {
+pub(super) fn validate_document(row: &KindRow, root: &SyntaxNode, cx: &mut DeserializeContext<'_>) {
     for _ in 0..MAX_ENUM_ERRORS {
         let Some(json) = readable_json(row, root, cx) else { return };
         match json_to_api_types::object_for_validation(row, json.clone()) {
@@ -57,7 +57,11 @@ pub(super) fn validate_document(row: &KindRow, root: &Node, cx: &mut Cx<'_>) {
     }
 }
 
-fn readable_json(row: &KindRow, root: &Node, cx: &mut Cx<'_>) -> Option<serde_json::Value> {
+fn readable_json(
+    row: &KindRow,
+    root: &SyntaxNode,
+    cx: &mut DeserializeContext<'_>,
+) -> Option<serde_json::Value> {
     let rules = cx.rules.take();
     let json: Option<serde_json::Value> = deserializer::read(root, row.kind, cx);
     cx.rules = rules;
@@ -68,7 +72,12 @@ fn readable_json(row: &KindRow, root: &Node, cx: &mut Cx<'_>) -> Option<serde_js
     Some(json)
 }
 
-pub(super) fn validate_object(mut object: Object, kind: &str, root: &Node, cx: &mut Cx<'_>) {
+pub(super) fn validate_object(
+    mut object: Object,
+    kind: &str,
+    root: &SyntaxNode,
+    cx: &mut DeserializeContext<'_>,
+) {
     let is_complete = !cx.found.has_errors();
     // Apply the server-side defaults that precede validation.
     object.meta_mut().uid = Uid::new(1);
@@ -81,7 +90,7 @@ pub(super) fn validate_object(mut object: Object, kind: &str, root: &Node, cx: &
         Arc::make_mut(pod).spec.service_account_name = DEFAULT_SERVICE_ACCOUNT;
     }
     let mut derived = Vec::new();
-    let version = root.get("apiVersion").and_then(Node::text).unwrap_or_default();
+    let version = root.get("apiVersion").and_then(SyntaxNode::text).unwrap_or_default();
     let mut errors = validation::validate_create_as(&object, version);
     for error in &mut errors {
         error.path = json_to_api_types::versioned_field_path(version, &error.path);
@@ -119,7 +128,7 @@ pub(super) fn validate_object(mut object: Object, kind: &str, root: &Node, cx: &
 }
 
 /// Restores the keys of string maps whose values are unreadable, since keys are validated too.
-fn restore_map_keys((name, node): (&str, &Node), json: &mut serde_json::Value) {
+fn restore_map_keys((name, node): (&str, &SyntaxNode), json: &mut serde_json::Value) {
     if let Some(items) = json.as_array_mut().filter(|items| items.len() == node.items().len()) {
         items
             .iter_mut()
@@ -168,19 +177,19 @@ impl LocatedFieldError<'_> {
     }
 
     /// The key, if that is what is wrong and not its value: `limits[gpu]: Invalid value: "gpu"`.
-    fn wrong_key(&self) -> Option<&Entry> {
+    fn wrong_key(&self) -> Option<&MapEntry> {
         let key = self.field.key().filter(|_| self.error.path.ends_with(']'));
         key.filter(|entry| entry.key == self.value())
     }
 
     /// The location of the value, or of its nearest ancestor.
-    fn location(&self, cx: &Cx<'_>) -> Place {
+    fn location(&self, cx: &DeserializeContext<'_>) -> SourceLocation {
         cx.place(self.wrong_key().map_or_else(|| self.field.span(), |entry| entry.key_span))
     }
 
     /// The value as written or, if it is absent or not a scalar, as the server reports it.
-    fn source_value(&self, cx: &Cx<'_>) -> String {
-        let is_scalar = |node: &&Node| !matches!(node.value, Value::Map(_) | Value::Seq(_));
+    fn source_value(&self, cx: &DeserializeContext<'_>) -> String {
+        let is_scalar = |node: &&SyntaxNode| !matches!(node.value, Value::Map(_) | Value::Seq(_));
         match self.field.node().filter(is_scalar).filter(|_| self.wrong_key().is_none()) {
             Some(node) => match node.text() {
                 Some(text) => text.to_owned(),
@@ -196,7 +205,7 @@ impl LocatedFieldError<'_> {
         serde_json::from_str(value).unwrap_or_else(|_| value.trim_matches('"').to_owned())
     }
 
-    fn missing_field_diagnostic(&self, cx: &Cx<'_>) -> Diagnostic {
+    fn missing_field_diagnostic(&self, cx: &DeserializeContext<'_>) -> Diagnostic {
         let path = self.field.first_missing();
         let (owner, field) = path.rsplit_once('.').unwrap_or((self.kind, path));
         let missing =
@@ -204,7 +213,7 @@ impl LocatedFieldError<'_> {
         missing.arg("owner", owner).arg("field", if field.is_empty() { self.kind } else { field })
     }
 
-    fn generic_diagnostic(&self, cx: &Cx<'_>) -> Diagnostic {
+    fn generic_diagnostic(&self, cx: &DeserializeContext<'_>) -> Diagnostic {
         let path = if self.field.path.is_empty() { self.kind } else { &self.field.path };
         if self.error.kind == ErrorType::Required {
             return self.missing_field_diagnostic(cx);
@@ -231,14 +240,17 @@ impl LocatedFieldError<'_> {
 #[cfg(test)]
 mod tests {
     use crate::scenario::load::{Overrides, load};
-    use crate::scenario::source::Texts;
+    use crate::scenario::source::InMemorySources;
 
     #[test]
     fn invalid_map_key_is_reported_at_the_key() {
         let first_error = |spec: &str| {
             let pod = format!("apiVersion: v1\nkind: Pod\nmetadata: {{name: p}}\nspec: {spec}\n");
-            let loaded =
-                load(&["p.yaml"], &Overrides::default(), &Texts::new().with("p.yaml", pod));
+            let loaded = load(
+                &["p.yaml"],
+                &Overrides::default(),
+                &InMemorySources::new().with("p.yaml", pod),
+            );
             let first = loaded.diagnostics.first().expect("a finding");
             let file = loaded.files.get(first.place.file).expect("a file");
             (first.code.code, file.slice(first.place.span).to_owned())
