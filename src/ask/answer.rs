@@ -2,7 +2,7 @@
 
 use crate::lab::{VerdictStatus, each};
 use crate::texts::Lang;
-use crate::texts::ask::{Assuming, Changing, Noting};
+use crate::texts::ask::{AnswerNoteText, AssumptionText, RemedyText};
 
 use super::outcome::{ExperimentOutcome, OutcomeMetric};
 use super::remedy::{RemedyChange, merge_changes};
@@ -46,9 +46,9 @@ impl AnswerAssumption {
     /// The assumption that each experiment ran with `min` to `max` seeds.
     pub fn seeds(min: u64, max: u64, lang: Lang) -> AnswerAssumption {
         let text = match max {
-            1 => localize!(lang, Assuming::OneSeed),
-            _ if min == max => localize!(lang, Assuming::Seeds, count = max),
-            _ => localize!(lang, Assuming::SeedsUpTo, least = min, most = max),
+            1 => localize!(lang, AssumptionText::OneSeed),
+            _ if min == max => localize!(lang, AssumptionText::Seeds, count = max),
+            _ => localize!(lang, AssumptionText::SeedsUpTo, least = min, most = max),
         };
         AnswerAssumption::new(text, "--seeds")
     }
@@ -103,19 +103,21 @@ impl QuestionAnswer {
         let (failing, seeds) = (self.failing_seeds.len(), self.seeds);
         let mut parts = Vec::new();
         if failing > 0 && (failing as u64) < seeds {
-            parts.push(localize!(lang, Noting::SomeSeeds, count = failing, seeds = seeds));
+            parts.push(localize!(lang, AnswerNoteText::SomeSeeds, count = failing, seeds = seeds));
         }
         let range = self.range.filter(|(min, max)| min < max);
         if let Some(((min, max), (measure, _))) = range.zip(self.outcome.measure) {
             let time = |secs| format_duration(crate::kernel::Span::secs(secs), lang);
             let (text, min, max) = match measure {
-                OutcomeMetric::OutageSeconds => (Noting::OutageRange, time(min), time(max)),
-                OutcomeMetric::DurationSeconds => (Noting::DurationRange, time(min), time(max)),
+                OutcomeMetric::OutageSeconds => (AnswerNoteText::OutageRange, time(min), time(max)),
+                OutcomeMetric::DurationSeconds => {
+                    (AnswerNoteText::DurationRange, time(min), time(max))
+                }
                 OutcomeMetric::RequestsLost => {
-                    (Noting::LostRange, min.to_string(), max.to_string())
+                    (AnswerNoteText::LostRange, min.to_string(), max.to_string())
                 }
                 OutcomeMetric::NodesRemoved => {
-                    (Noting::NodesRange, min.to_string(), max.to_string())
+                    (AnswerNoteText::NodesRange, min.to_string(), max.to_string())
                 }
             };
             parts.push(localize!(lang, text, least = min, most = max, seeds = seeds));
@@ -150,7 +152,7 @@ fn run_experiment(
     }
     let mut outcome = experiment.run(study, trial)?;
     let changes_note =
-        (!texts.is_empty()).then(|| localize!(lang, Changing::With, changes = texts.join("; ")));
+        (!texts.is_empty()).then(|| localize!(lang, RemedyText::With, changes = texts.join("; ")));
     let notes: Vec<String> = changes_note.into_iter().chain([outcome.summary.clone()]).collect();
     outcome.script.notes = notes.join(" ");
     (study.progress)(AskProgress::RunFinished);
@@ -309,7 +311,7 @@ impl RemedySearch<'_> {
                 too_few = count;
                 with_fewer_nodes = Some(localize!(
                     lang,
-                    Changing::WithLess,
+                    RemedyText::WithLess,
                     count = count,
                     summary = result.summary
                 ));

@@ -7,7 +7,7 @@ use crate::narration::verdict as words;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::predicate;
 use crate::texts::Lang;
-use crate::texts::ask::{Assuming, Finding, Noting};
+use crate::texts::ask::{AnswerNoteText, AssumptionText, ProblemText};
 
 use super::remedy::RemedyChange;
 use super::script::{ScenarioScript, object_ref};
@@ -175,7 +175,7 @@ impl ExperimentOutcome {
         let at = shortage.since.or(lost).unwrap_or(trial.start);
         let (ready, desired) =
             (trial.watch.serving_count(&workload.owner), desired_replicas(trial, workload));
-        let text = localize!(lang, Finding::EndsWith, ready = ready, wanted = desired);
+        let text = localize!(lang, ProblemText::EndsWith, ready = ready, wanted = desired);
         self.record_failure(trial, (at, workload.name()), text, shortage.text.clone());
         shortage
     }
@@ -185,7 +185,7 @@ impl ExperimentOutcome {
     pub(super) fn add_affected_workloads(
         &mut self,
         trial: &AskTrial,
-        until_back: Option<Finding>,
+        until_back: Option<ProblemText>,
         lang: Lang,
     ) {
         self.rows.extend(
@@ -213,7 +213,11 @@ impl ExperimentOutcome {
             .filter(|workload| workload.pods.iter().any(|pod| is_affected(&pod.spec.node_name)));
         let names: Vec<String> = affected.map(SurveyedWorkload::name).collect();
         if !names.is_empty() {
-            self.notes.push(localize!(lang, Noting::JobsHit, names = format_names(names, lang)));
+            self.notes.push(localize!(
+                lang,
+                AnswerNoteText::JobsHit,
+                names = format_names(names, lang)
+            ));
         }
     }
 
@@ -245,7 +249,7 @@ impl ExperimentOutcome {
 /// Omits image names: they differ between runs, and a report lists each assumption once.
 fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
     if matches!(assumption, Assumption::ImagesCanBePulled { .. }) {
-        return localize!(lang, Assuming::Images);
+        return localize!(lang, AssumptionText::Images);
     }
     words::describe_assumption(assumption, lang)
 }
@@ -274,7 +278,7 @@ pub(super) fn must_recover(trial: &AskTrial, workload: &SurveyedWorkload) -> boo
 fn assess_impact(
     trial: &AskTrial,
     workload: &SurveyedWorkload,
-    until_back: Option<Finding>,
+    until_back: Option<ProblemText>,
     lang: Lang,
 ) -> Option<WorkloadResult> {
     let record = trial.watch.record(&workload.owner).cloned().unwrap_or_default();
@@ -288,7 +292,7 @@ fn assess_impact(
     };
     let count = localize!(
         lang,
-        Finding::ServesWith,
+        ProblemText::ServesWith,
         ready = ready,
         wanted = desired_replicas(trial, workload)
     );
@@ -300,17 +304,17 @@ fn assess_impact(
         {
             localize!(
                 lang,
-                Finding::StillDown,
+                ProblemText::StillDown,
                 time = format_duration(trial.now().since(since), lang)
             )
         } else {
             let until_back = until_back.filter(|_| workload.class != WorkloadClass::Bare);
-            localize!(lang, until_back.unwrap_or(Finding::StaysDown))
+            localize!(lang, until_back.unwrap_or(ProblemText::StaysDown))
         };
         Some(workload_row(trial, workload, WorkloadImpact::Down, with_reason(text)))
     } else if record.first_down.is_some() {
         let mut text =
-            localize!(lang, Finding::DownFor, time = format_duration(record.down_for, lang));
+            localize!(lang, ProblemText::DownFor, time = format_duration(record.down_for, lang));
         if is_short {
             text = format!("{text}; {}", with_reason(count));
         }
@@ -352,7 +356,7 @@ pub(super) fn recovery_expectations(
 ) -> Vec<TrialExpectation> {
     let expectation = |workload: &SurveyedWorkload| {
         let condition = with_pending_pods_check(trial, workload, workload.recovered_predicate());
-        let note = localize!(lang, Noting::Recovers, object = workload.name());
+        let note = localize!(lang, AnswerNoteText::Recovers, object = workload.name());
         (
             CheckSubject::Workload(workload.owner.clone()),
             trial.expectation("settles", &condition, &note),

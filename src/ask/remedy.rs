@@ -9,7 +9,7 @@ use crate::api::{
 };
 use crate::observe::CommittedState;
 use crate::texts::Lang;
-use crate::texts::ask::Changing;
+use crate::texts::ask::RemedyText;
 
 use super::capacity::{self, MilliResources};
 use super::script::{ScenarioScript, node_group, object_ref, patch_step};
@@ -110,7 +110,7 @@ impl RemedyChange {
                     Some(zone) if Some(zone) != zone_of(node) => {
                         localize!(
                             lang,
-                            Changing::LikeInZone,
+                            RemedyText::LikeInZone,
                             node = node.metadata.name,
                             zone = zone
                         )
@@ -118,38 +118,38 @@ impl RemedyChange {
                     Some(_) | None => node.metadata.name.to_string(),
                 };
                 let templates = format_names(templates.iter().take(*count).map(describe), lang);
-                localize!(lang, Changing::Nodes, count = count, likes = templates)
+                localize!(lang, RemedyText::Nodes, count = count, likes = templates)
             }
             RemedyChange::Replicas { owner, hpa: None, count } => {
                 localize!(
                     lang,
-                    Changing::Replicas,
+                    RemedyText::Replicas,
                     object = survey::workload_name(owner),
                     count = count
                 )
             }
             RemedyChange::Replicas { hpa: Some((key, _)), count, .. } => {
-                localize!(lang, Changing::MinReplicas, scaler = key, count = count)
+                localize!(lang, RemedyText::MinReplicas, scaler = key, count = count)
             }
             RemedyChange::MaxReplicas { hpa, count } => {
-                localize!(lang, Changing::MaxReplicas, scaler = hpa, count = count)
+                localize!(lang, RemedyText::MaxReplicas, scaler = hpa, count = count)
             }
             RemedyChange::Budget { key, max_unavailable } => {
-                localize!(lang, Changing::Budget, budget = key, count = max_unavailable)
+                localize!(lang, RemedyText::Budget, budget = key, count = max_unavailable)
             }
             RemedyChange::EvictUnhealthy { key } => {
-                localize!(lang, Changing::Unhealthy, budget = key)
+                localize!(lang, RemedyText::Unhealthy, budget = key)
             }
             RemedyChange::Quota { key, resource, hard } => {
-                localize!(lang, Changing::Quota, quota = key, resource = resource, amount = hard)
+                localize!(lang, RemedyText::Quota, quota = key, resource = resource, amount = hard)
             }
             RemedyChange::Spread { owner, .. } => {
-                localize!(lang, Changing::Spread, object = survey::workload_name(owner))
+                localize!(lang, RemedyText::Spread, object = survey::workload_name(owner))
             }
             RemedyChange::PreStop { owner, .. } => {
                 localize!(
                     lang,
-                    Changing::PreStop,
+                    RemedyText::PreStop,
                     object = survey::workload_name(owner),
                     seconds = PRE_STOP_SECONDS
                 )

@@ -9,7 +9,7 @@ use crate::narration::object_state::why_not_ready;
 use crate::narration::shorten_messages::truncate_lines;
 use crate::observe::CommittedState;
 use crate::texts::Lang;
-use crate::texts::ask::Finding;
+use crate::texts::ask::ProblemText;
 
 use super::localize;
 use super::survey::{SurveyedWorkload, WorkloadClass, WorkloadId};
@@ -71,7 +71,7 @@ pub(super) fn diagnose(
     if let Some(first) = waiting.first() {
         let message = unschedulable_message(first).cloned().unwrap_or_default();
         let reason = explain_scheduling_failure(&message, &first.spec, !dead.is_empty(), lang);
-        let text = localize!(lang, Finding::Pending, count = waiting.len(), why = reason);
+        let text = localize!(lang, ProblemText::Pending, count = waiting.len(), why = reason);
         let created = waiting.iter().filter_map(|pod| pod.metadata.creation_timestamp);
         let since = created.map(|at| at.0).filter(|at| *at >= trial.start).min();
         let rejection = rejection.map(|(_, message)| message);
@@ -89,7 +89,7 @@ pub(super) fn diagnose(
         let reason = truncate_lines(
             message.split_once("is forbidden: ").map_or(message.as_str(), |(_, reason)| reason),
         );
-        let text = localize!(lang, Finding::Refused, why = reason);
+        let text = localize!(lang, ProblemText::Refused, why = reason);
         return Some(PodShortage {
             text,
             since: at,
@@ -103,13 +103,13 @@ pub(super) fn diagnose(
     let has_lost_pods = pods.len() < workload.pods.len() || pods.iter().any(|pod| is_lost(&pod));
     match workload.class {
         WorkloadClass::Bare if has_lost_pods => {
-            return plain(localize!(lang, Finding::Bare), false);
+            return plain(localize!(lang, ProblemText::NoController), false);
         }
         WorkloadClass::Operated if has_lost_pods => {
-            return plain(localize!(lang, Finding::Operated), true);
+            return plain(localize!(lang, ProblemText::UnsimulatedController), true);
         }
         WorkloadClass::Daemon | WorkloadClass::Static if has_lost_pods => {
-            return plain(localize!(lang, Finding::Bound), false);
+            return plain(localize!(lang, ProblemText::Bound), false);
         }
         WorkloadClass::Replicated
         | WorkloadClass::Daemon
@@ -123,16 +123,19 @@ pub(super) fn diagnose(
     if let Some(pod) = pods.iter().find(starting) {
         let reason = truncate_lines(&why_not_ready(pod, model));
         return plain(
-            localize!(lang, Finding::NotReady, pod = pod.metadata.name, why = reason),
+            localize!(lang, ProblemText::NotReady, pod = pod.metadata.name, why = reason),
             true,
         );
     }
     let lost = pods.iter().find(is_lost)?;
     let (pod, node) = (&lost.metadata.name, &lost.spec.node_name);
     if lost.metadata.is_terminating() && workload.owner.0 == Kind::StatefulSet {
-        return plain(localize!(lang, Finding::StatefulSetWaits, pod = pod, node = node), false);
+        return plain(
+            localize!(lang, ProblemText::StatefulSetWaits, pod = pod, node = node),
+            false,
+        );
     }
-    plain(localize!(lang, Finding::NotEvicted, pod = pod, node = node), true)
+    plain(localize!(lang, ProblemText::NotEvicted, pod = pod, node = node), true)
 }
 
 /// Finds in the events why a workload's pods were unschedulable, after the pods were deleted.
@@ -159,15 +162,15 @@ fn explain_scheduling_failure(
     let mut parts = vec![truncate_lines(short.trim_end_matches(['.', ',']))];
     let required = node_requirements(spec);
     if short.contains("node affinity/selector") && !required.is_empty() {
-        parts.push(localize!(lang, Finding::NeedsLabels, labels = required.join(", ")));
+        parts.push(localize!(lang, ProblemText::NeedsLabels, labels = required.join(", ")));
     }
     if let Some((_, key)) =
         hard_spread_constraints(spec).first().filter(|_| short.contains("topology spread"))
     {
-        let text = if has_lost_nodes { Finding::SpreadCountsLost } else { Finding::Spread };
+        let text = if has_lost_nodes { ProblemText::SpreadCountsLost } else { ProblemText::Spread };
         parts.push(localize!(lang, text, key = key));
     }
-    parts.extend(short.contains(UNBOUND_CLAIM).then(|| localize!(lang, Finding::NoVolume)));
+    parts.extend(short.contains(UNBOUND_CLAIM).then(|| localize!(lang, ProblemText::NoVolume)));
     parts.join("; ")
 }
 

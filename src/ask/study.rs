@@ -17,8 +17,8 @@ use crate::scenario::plan::APPLY_AT;
 use crate::scenario::source::{ReadError, SourceFiles, SourceLocation, Sources};
 use crate::scenario::{Overrides, Plan};
 use crate::texts::Lang;
-use crate::texts::ask::{Assuming, Command, Finding};
-use crate::texts::cli::Talk;
+use crate::texts::ask::{AskCommandText, AssumptionText, ProblemText};
+use crate::texts::cli::CliMessage;
 
 use super::answer::AnswerAssumption;
 use super::script::{ScenarioScript, ScriptAction, ScriptStep, node_group, quote};
@@ -238,7 +238,7 @@ impl Study {
     ) -> Result<AskTrial, AskError> {
         let run = Run::new(plan, lab::RunOptions { seed: Some(script.seed), observe: true });
         let mut run = run.map_err(|error| {
-            AskError::CannotSimulate(localize!(self.lang, Talk::CannotBuild, reason = error))
+            AskError::CannotSimulate(localize!(self.lang, CliMessage::CannotBuild, reason = error))
         })?;
         run.skip_inspection();
         let dead = self.nodes().filter(|node| !survey::is_ready(node));
@@ -279,7 +279,7 @@ impl Study {
             if workload.serving.is_empty() {
                 return Err(AskError::NotApplicable(localize!(
                     self.lang,
-                    Command::AlreadyDown,
+                    AskCommandText::AlreadyDown,
                     object = workload.name()
                 )));
             }
@@ -289,13 +289,14 @@ impl Study {
             let names = format_names(matches.into_iter().map(full_name), self.lang);
             return Err(AskError::Usage(localize!(
                 self.lang,
-                Command::Ambiguous,
+                AskCommandText::Ambiguous,
                 name = name,
                 names = names
             )));
         }
         let kind_names = kinds.iter().map(|kind| kind.name()).collect::<Vec<_>>().join(", ");
-        let text = localize!(self.lang, Command::NoWorkload, name = name, kinds = kind_names);
+        let text =
+            localize!(self.lang, AskCommandText::NoWorkload, name = name, kinds = kind_names);
         Err(self.unknown_name_error(
             text,
             name,
@@ -316,7 +317,7 @@ impl Study {
         let similar: OrderedSet<String> =
             if similar.is_empty() { candidates } else { similar }.into_iter().collect();
         let hint =
-            localize!(self.lang, Talk::DidYouMean, names = format_names(&similar, self.lang));
+            localize!(self.lang, CliMessage::DidYouMean, names = format_names(&similar, self.lang));
         AskError::Usage(if similar.is_empty() { text } else { format!("{text}\n  {hint}") })
     }
 
@@ -327,18 +328,19 @@ impl Study {
         for node in self.nodes() {
             let name = format!("node/{}", node.metadata.name);
             if !survey::is_ready(node) {
-                problems.push((name, localize!(lang, Finding::NodeNotReady)));
+                problems.push((name, localize!(lang, ProblemText::NodeNotReady)));
             } else if node.spec.unschedulable || is_under_pressure(node) {
-                problems.push((name, localize!(lang, Finding::NodeClosed)));
+                problems.push((name, localize!(lang, ProblemText::NodeUnschedulable)));
             }
         }
         let missing = self.missing_nodes().into_iter();
         problems.extend(
-            missing.map(|name| (format!("node/{name}"), localize!(lang, Finding::NodeMissing))),
+            missing.map(|name| (format!("node/{name}"), localize!(lang, ProblemText::NodeMissing))),
         );
         for workload in trial.survey.workloads.values() {
             let Some(ready) = workload.impaired else { continue };
-            let text = localize!(lang, Finding::ReadyOf, ready = ready, wanted = workload.desired);
+            let text =
+                localize!(lang, ProblemText::ReadyOf, ready = ready, wanted = workload.desired);
             let reason = shortage::diagnose(trial, workload, lang)
                 .map(|shortage| format!(": {}", shortage.text));
             problems.push((workload.name(), text + &reason.unwrap_or_default()));
@@ -348,7 +350,7 @@ impl Study {
             .filter(|pdb| pdb.status.disruptions_allowed == 0 && pdb.status.current_healthy > 0)
         {
             let name = survey::workload_name(&(Kind::PodDisruptionBudget, budget.metadata.key()));
-            problems.push((name, localize!(lang, Finding::BudgetClosed)));
+            problems.push((name, localize!(lang, ProblemText::BudgetExhausted)));
         }
         problems
     }
@@ -357,24 +359,27 @@ impl Study {
     pub(super) fn assumptions(&self) -> Vec<AnswerAssumption> {
         let (lang, options) = (self.lang, &self.options);
         let start = match options.start_time {
-            Some(span) => localize!(lang, Assuming::StartsIn, time = format_duration(span, lang)),
-            None => localize!(lang, Assuming::StartsAtOnce),
+            Some(span) => {
+                localize!(lang, AssumptionText::StartsIn, time = format_duration(span, lang))
+            }
+            None => localize!(lang, AssumptionText::StartsAtOnce),
         };
         let boot = format_duration(options.node_time.unwrap_or(NODE_BOOT_TIME), lang);
         let nodes = match options.autoscale {
-            Some(count) => localize!(lang, Assuming::Autoscaled, count = count, time = boot),
-            None => localize!(lang, Assuming::NoNewNodes),
+            Some(count) => localize!(lang, AssumptionText::Autoscaled, count = count, time = boot),
+            None => localize!(lang, AssumptionText::NoNewNodes),
         };
-        let mut scope = localize!(lang, Assuming::Judged);
+        let mut scope = localize!(lang, AssumptionText::Judged);
         if !options.ignore.is_empty() {
             let names = format_names(&options.ignore, lang);
-            scope = format!("{scope} {}", localize!(lang, Assuming::Ignored, names = names));
+            scope = format!("{scope} {}", localize!(lang, AssumptionText::Ignored, names = names));
         }
         let version = self.base_plan.get().map(|plan| plan.cluster.kubernetes.to_string());
-        let mut flags = localize!(lang, Assuming::Defaults, version = version.unwrap_or_default());
+        let mut flags =
+            localize!(lang, AssumptionText::Defaults, version = version.unwrap_or_default());
         if !options.settings.is_empty() {
             let names = format_names(&options.settings, lang);
-            flags = format!("{flags} {}", localize!(lang, Assuming::Changed, names = names));
+            flags = format!("{flags} {}", localize!(lang, AssumptionText::Changed, names = names));
         }
         let entries = [
             (scope, "--ignore"),
@@ -425,7 +430,7 @@ fn base_script(snapshot: &InitialSnapshot, options: &AskOptions) -> ScenarioScri
             }
             Some(ConditionStatus::True | ConditionStatus::Unknown) | None => continue,
         };
-        let note = localize!(options.lang, Finding::UnwellInDump);
+        let note = localize!(options.lang, ProblemText::UnhealthyInDump);
         script.steps.push(ScriptStep { at, action: ScriptAction::Plain(source), note });
     }
     script.steps.sort_by_key(|step| step.at);

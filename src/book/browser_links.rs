@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::PathBuf;
 
-use crate::texts::book_pages::Frame;
+use crate::texts::book_pages::BookThemeText;
 use crate::texts::{Key as _, Lang};
 
 use super::directive_parser::split_args;
@@ -59,8 +59,8 @@ impl LinkTargets {
         let byline = main.find("<p class=\"kunye\">");
         let end = byline.and_then(|start| Some(start + main[start..].find("</p>")?));
         let Some((number, end)) = number.zip(end) else { return main.to_owned() };
-        let lesson = button(&format!("lesson={number}"), Frame::OpenLesson.text(self.lang));
-        let quiz = button(&format!("quiz={number}"), Frame::OpenQuiz.text(self.lang));
+        let lesson = button(&format!("lesson={number}"), BookThemeText::OpenLesson.text(self.lang));
+        let quiz = button(&format!("quiz={number}"), BookThemeText::OpenQuiz.text(self.lang));
         format!("{}</p><p class=\"launch\">{lesson} {quiz}{}", &main[..end], &main[end..])
     }
 
@@ -69,8 +69,8 @@ impl LinkTargets {
         let linked = |part: &str| {
             let id = part.rsplit_once("<summary>").and_then(|(_, text)| text.split_once(':'));
             let fragment = id.and_then(|(id, _)| self.exercise_fragment(id));
-            let link =
-                fragment.map(|fragment| button(&fragment, Frame::SolveInBrowser.text(self.lang)));
+            let link = fragment
+                .map(|fragment| button(&fragment, BookThemeText::SolveInBrowser.text(self.lang)));
             link.map_or_else(|| part.to_owned(), |link| format!("{part}<p>{link}</p>"))
         };
         main.split_inclusive("</summary>").map(linked).collect()
@@ -98,7 +98,7 @@ impl LinkTargets {
                 && fragment.starts_with("exercise=")
                 && tail.starts_with(END_OF_EXERCISE)
             {
-                let solve = button(&fragment, Frame::SolveInBrowser.text(self.lang));
+                let solve = button(&fragment, BookThemeText::SolveInBrowser.text(self.lang));
                 out.extend([text, "</code> ", &solve]);
                 rest = tail.trim_start_matches("</code>");
             } else {
@@ -129,7 +129,8 @@ impl LinkTargets {
     }
 
     fn anchor(&self, fragment: &str, text: &str) -> String {
-        let (fragment, title) = (fragment.replace('&', "&amp;"), Frame::InBrowser.text(self.lang));
+        let (fragment, title) =
+            (fragment.replace('&', "&amp;"), BookThemeText::InBrowser.text(self.lang));
         format!("<a href=\"dashboard.html#{fragment}\" title=\"{title}\">{text}</a>")
     }
 

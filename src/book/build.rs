@@ -9,7 +9,7 @@ use mdbook_driver::MDBook;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 
 use crate::cluster::KubernetesVersion;
-use crate::texts::book_pages::{Frame, Page};
+use crate::texts::book_pages::{BookPageText, BookThemeText};
 use crate::texts::{Key as _, Lang};
 
 use super::browser_links::LinkTargets;
@@ -70,7 +70,7 @@ impl Preprocessor for ExpandedChapters {
             {
                 chapter.content.clone_from(text);
                 if self.drafts.contains(source) {
-                    chapter.name.extend([" (", Page::Draft.text(self.lang), ")"]);
+                    chapter.name.extend([" (", BookPageText::Draft.text(self.lang), ")"]);
                 }
             }
         });
@@ -210,11 +210,12 @@ fn prev_next_links(file: &Path, order: &[TocEntry], lang: Lang) -> String {
     let previous = order[..index].iter().rfind(|entry| !entry.draft);
     let next = order[index + 1..].iter().find(|entry| !entry.draft);
     let previous = previous.map_or_else(String::new, |entry| link(entry, "prev", ("← ", "")));
-    let next =
-        next.map_or_else(String::new, |entry| link(entry, "next", (Page::Next.text(lang), " →")));
+    let next = next.map_or_else(String::new, |entry| {
+        link(entry, "next", (BookPageText::Next.text(lang), " →"))
+    });
     format!(
         "\n\n<nav class=\"komsu\" aria-label=\"{}\">{previous}{next}</nav>\n",
-        Page::Neighbours.text(lang)
+        BookPageText::Neighbours.text(lang)
     )
 }
 
@@ -276,7 +277,7 @@ fn localize_template(
     let find_root = if name == "404.html" { FIND_ROOT_SCRIPT } else { "" };
     let page = page.replace("%NoEngine%", "").replace("%FindTop%", find_root);
     let version = [("version", KubernetesVersion::NEWEST.to_string())];
-    let fill = |page: String, key: &Frame| {
+    let fill = |page: String, key: &BookThemeText| {
         page.replace(&format!("%{}%", key.name()), &key.fill(sources.lang, &version))
     };
     let (folder, code, label) = match sources.lang {
@@ -290,7 +291,10 @@ fn localize_template(
         "<a class=\"dil\" href=\"{folder}/{}\" lang=\"{code}\" hreflang=\"{code}\">{label}</a>",
         escape(name)
     );
-    Frame::ALL.iter().fold(page, fill).replace("%Twin%", if has_translation { &link } else { "" })
+    BookThemeText::ALL
+        .iter()
+        .fold(page, fill)
+        .replace("%Twin%", if has_translation { &link } else { "" })
 }
 
 /// Post-processes the HTML pages in place and returns the sections of each.

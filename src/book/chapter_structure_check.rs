@@ -2,7 +2,7 @@
 //! short.
 
 use crate::texts::Key as _;
-use crate::texts::book_listings::Listing;
+use crate::texts::book_listings::ListingText;
 
 use super::directive_parser::{ChapterPart, directives, split_chapter, unmatched_tags};
 use super::glossary;
@@ -55,7 +55,7 @@ pub(super) fn check_directives(
     book: &BookSources,
 ) -> Vec<PageProblem> {
     let lang = book.lang;
-    let stray = |(line, mark)| (line, Listing::Unclosed.fill(lang, &[("found", mark)]));
+    let stray = |(line, mark)| (line, ListingText::Unclosed.fill(lang, &[("found", mark)]));
     let mut problems: Vec<PageProblem> = unmatched_tags(text).into_iter().map(stray).collect();
     let mut predictions = Vec::new();
     for directive in directives(text) {
@@ -64,13 +64,13 @@ pub(super) fn check_directives(
                 predictions.push(directive.args);
                 let count = correct_answers(directive.body.unwrap_or_default()).len();
                 (count > 1 || count == 0 && is_finished)
-                    .then(|| Listing::OneMark.fill(lang, &[("count", count.to_string())]))
+                    .then(|| ListingText::OneMark.fill(lang, &[("count", count.to_string())]))
             }
             "yanit" if !predictions.contains(&directive.args) => {
-                Some(Listing::NoPrediction.fill(lang, &[("id", directive.args)]))
+                Some(ListingText::NoPrediction.fill(lang, &[("id", directive.args)]))
             }
             "terim" if is_finished && glossary::find(directive.args, book).is_none() => {
-                Some(Listing::NoTerm.fill(lang, &[("word", directive.args)]))
+                Some(ListingText::NoTerm.fill(lang, &[("word", directive.args)]))
             }
             _ => None,
         };
@@ -78,7 +78,7 @@ pub(super) fn check_directives(
     }
     for name in ["manifest", "kubectl", "terim"] {
         if is_finished && !directives(text).any(|directive| directive.word == name) {
-            problems.push((1, Listing::BlockMissing.fill(lang, &[("word", name)])));
+            problems.push((1, ListingText::BlockMissing.fill(lang, &[("word", name)])));
         }
     }
     problems

@@ -6,8 +6,8 @@ use crate::course::course_note_corrections::{ClaimAccuracy, Correction};
 use crate::course::exercise_schema::parse;
 use crate::dashboard::default_key_bindings::BINDINGS;
 use crate::dashboard::views::VIEWS;
-use crate::texts::book_listings::Listing;
-use crate::texts::book_pages::Page;
+use crate::texts::book_listings::ListingText;
+use crate::texts::book_pages::BookPageText;
 pub use crate::texts::escaping::escape_xml as escape;
 use crate::texts::{Key as _, Lang, fold};
 
@@ -50,7 +50,7 @@ fn collapse_corrections(markdown: &str, lang: Lang) -> String {
             Some(_) | None => sections.push(line.to_owned()),
         }
     }
-    let summary = Listing::ForReadersOfNotes.text(lang);
+    let summary = ListingText::ForReadersOfNotes.text(lang);
     let folded = |section: String| {
         if !section.contains(CORRECTION_START) {
             return section;
@@ -67,11 +67,11 @@ fn render_byline(chapter: &ChapterSource, book: &BookSources) -> String {
     let front = &chapter.front;
     let lang = book.lang;
     let args = [("number", chapter.number()), ("minutes", &front.minutes.to_string())];
-    let mut out = format!("<p class=\"kunye\">{}", Page::Imprint.fill(lang, &args));
+    let mut out = format!("<p class=\"kunye\">{}", BookPageText::ChapterInfo.fill(lang, &args));
     if front.draft {
-        out.extend([" · <strong>", Page::Unfinished.text(lang), "</strong>"]);
+        out.extend([" · <strong>", BookPageText::Unfinished.text(lang), "</strong>"]);
     }
-    let first = format!(" · {}", Page::ReadFirst.text(lang));
+    let first = format!(" · {}", BookPageText::ReadFirst.text(lang));
     let before = book.chapters.iter().filter(|other| front.needs.contains(&other.front.id));
     for (index, other) in before.enumerate() {
         let separator = if index == 0 { first.as_str() } else { "," };
@@ -132,7 +132,7 @@ fn directive_html(directive: &Directive<'_>, file: &str, book: &BookSources) -> 
         "yanit" => format!(
             "\n\n<details class=\"yanit\" data-sahne=\"sahne-{}\"><summary>{}</summary>\n\n{}\n\n</details>\n\n",
             escape(first),
-            Listing::Answer.text(book.lang),
+            ListingText::Answer.text(book.lang),
             expand(body, file, book)
         ),
         "manifest" => listing_html::render_manifest(first, body, book.lang),
@@ -199,11 +199,11 @@ fn render_moment_badge(args: &[String], book: &BookSources) -> String {
     let target = book.played.moments.get(&(scenario.clone(), bookmark.clone()));
     let (lang, bookmark) = (book.lang, escape(&bookmark_name(book.lang, bookmark)));
     let label = if let Some((stage, sample)) = target {
-        let label = Page::ShowOnStage.fill(lang, &[("mark", bookmark)]);
+        let label = BookPageText::ShowOnStage.fill(lang, &[("mark", bookmark)]);
         format!("<a href=\"#sahne-{stage}\" data-i=\"{sample}\">{label}</a>")
     } else {
         let scenario = format!("<code>{}</code>", escape(scenario));
-        Page::Moment
+        BookPageText::Moment
             .fill(lang, &[("scenario", scenario), ("mark", format!("<strong>{bookmark}</strong>"))])
     };
     format!("<p class=\"an\" id=\"an-{}\">{label}</p>\n", escape(&anchor))
@@ -213,18 +213,18 @@ fn render_claim(directive: &Directive<'_>, body: &str, lang: Lang) -> String {
     let scenario = directive.args.split_once(':').map_or("", |(name, _)| name.trim());
     format!(
         "<span title=\"{}\">{body} <b role=\"img\" aria-label=\"{}\">✔</b></span>",
-        Page::VerifiedIn.fill(lang, &[("scenario", escape(scenario))]),
-        Page::Verified.text(lang)
+        BookPageText::VerifiedIn.fill(lang, &[("scenario", escape(scenario))]),
+        BookPageText::Verified.text(lang)
     )
 }
 
-fn verdict_label(correction: &Correction) -> Page {
+fn verdict_label(correction: &Correction) -> BookPageText {
     match correction.verdict {
-        ClaimAccuracy::Wrong => Page::Wrong,
-        ClaimAccuracy::Outdated => Page::Outdated,
-        ClaimAccuracy::Missing => Page::Missing,
-        ClaimAccuracy::Imprecise => Page::Imprecise,
-        ClaimAccuracy::Right => Page::Right,
+        ClaimAccuracy::Wrong => BookPageText::Wrong,
+        ClaimAccuracy::Outdated => BookPageText::Outdated,
+        ClaimAccuracy::Missing => BookPageText::Missing,
+        ClaimAccuracy::Imprecise => BookPageText::Imprecise,
+        ClaimAccuracy::Right => BookPageText::Right,
     }
 }
 
@@ -232,15 +232,17 @@ fn render_correction(id: &str, book: &BookSources) -> String {
     let Some(correction) = book.corrections.iter().find(|correction| correction.id == id) else {
         return String::new();
     };
-    let localize = |text: Page| {
+    let localize = |text: BookPageText| {
         text.fill(book.lang, &[("verdict", verdict_label(correction).text(book.lang))])
     };
     let [noted, reason, truth] = match correction.verdict {
         // An omission cannot be quoted from the notes.
-        ClaimAccuracy::Missing => [Page::NotNoted, Page::WhySkipped, Page::InFull],
-        ClaimAccuracy::Right => [Page::Noted, Page::WhyApt, Page::Addition],
+        ClaimAccuracy::Missing => {
+            [BookPageText::NotNoted, BookPageText::WhySkipped, BookPageText::InFull]
+        }
+        ClaimAccuracy::Right => [BookPageText::Noted, BookPageText::WhyApt, BookPageText::Addition],
         ClaimAccuracy::Wrong | ClaimAccuracy::Outdated | ClaimAccuracy::Imprecise => {
-            [Page::Noted, Page::WhyPlausible, Page::Truth]
+            [BookPageText::Noted, BookPageText::WhyPlausible, BookPageText::Truth]
         }
     };
     let mut out = format!("\n\n{CORRECTION_START} id=\"{id}\">");
@@ -250,13 +252,14 @@ fn render_correction(id: &str, book: &BookSources) -> String {
         let _ = write!(out, "<p><b>{}</b> {}</p>", localize(head), escape(text));
     }
     let run = Some(&correction.scenario).filter(|name| !name.is_empty());
-    let run = run
-        .map(|name| format!("{} <code>prova run {}</code>", localize(Page::TryIt), escape(name)));
+    let run = run.map(|name| {
+        format!("{} <code>prova run {}</code>", localize(BookPageText::TryIt), escape(name))
+    });
     let source = Some(&correction.reference).filter(|url| !url.is_empty()).map(|url| {
         let host = url.split('/').next().unwrap_or_default();
         format!(
             "{} <a href=\"https://{}\">{}</a>",
-            localize(Page::Source),
+            localize(BookPageText::Source),
             escape(url),
             escape(host)
         )
@@ -308,8 +311,10 @@ fn render_exercise(id: &str, book: &BookSources) -> String {
     let text = text.join("\n");
     let short = id.splitn(3, '-').take(2).collect::<Vec<_>>().join("-");
     let title = escape(&title.unwrap_or_default());
-    let (name, start) =
-        (Page::Exercise.text(book.lang), Page::ToStart.fill(book.lang, &[("id", &short)]));
+    let (name, start) = (
+        BookPageText::Exercise.text(book.lang),
+        BookPageText::ToStart.fill(book.lang, &[("id", &short)]),
+    );
     format!(
         "\n\n<section class=\"alistirma\">\n\n\
          ### {name} {short}: {title}\n\n{text}\n\n{start}\n\n\
@@ -319,9 +324,14 @@ fn render_exercise(id: &str, book: &BookSources) -> String {
 
 /// Renders the dashboard's key bindings from the table that the dashboard uses.
 fn render_key_bindings(lang: Lang) -> String {
-    let [caption, key, command, effect, palette] =
-        [Page::Keys, Page::Key, Page::Command, Page::Effect, Page::FromPalette]
-            .map(|label| label.text(lang));
+    let [caption, key, command, effect, palette] = [
+        BookPageText::Keys,
+        BookPageText::Key,
+        BookPageText::Command,
+        BookPageText::Effect,
+        BookPageText::FromPalette,
+    ]
+    .map(|label| label.text(lang));
     let mut out = format!(
         "\n\n<div class=\"table-wrapper\">\n<table class=\"tuslar\">\
          <caption>{caption}</caption><thead><tr>\
@@ -342,7 +352,7 @@ fn render_key_bindings(lang: Lang) -> String {
         row(
             view.key.map_or_else(|| palette.to_owned(), |key| kbd(&key.to_string())),
             view.name.template(lang),
-            Page::OpensView.text(lang),
+            BookPageText::OpensView.text(lang),
         );
     }
     for binding in BINDINGS {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::texts::book_pages::{Check, LaneWord};
+use crate::texts::book_pages::{LaneLabel, TranslationCheckText};
 use crate::texts::{Key as _, Lang};
 
 use super::animation_model::RecordedAnimation;
@@ -63,7 +63,10 @@ impl BookSources {
             }
             let stale = overlay.entries.iter().filter(|(turkish, _)| !originals.contains(*turkish));
             english.faults.extend(stale.map(|(turkish, (line, _))| {
-                BookError::at(&file, (*line, Check::Stale.fill(Lang::En, &[("text", turkish)])))
+                BookError::at(
+                    &file,
+                    (*line, TranslationCheckText::Stale.fill(Lang::En, &[("text", turkish)])),
+                )
             }));
             // The numbers in a correction come from its source, as in the Turkish edition.
             let lines = (1..).zip(overlay.english.lines());
@@ -128,7 +131,7 @@ impl BookSources {
                     let text = format!("{id} {text:?}");
                     BookError::at(
                         file,
-                        (*line, Check::NoSentence.fill(Lang::En, &[("text", text)])),
+                        (*line, TranslationCheckText::NoSentence.fill(Lang::En, &[("text", text)])),
                     )
                 })),
             }
@@ -156,12 +159,18 @@ impl BookSources {
                 overlays.get(&name).and_then(|overlay| overlay.entries.get(turkish))
             else {
                 let text = format!("{turkish:?}");
-                problems.insert((1, Check::NoSentence.fill(Lang::En, &[("text", text)])));
+                problems.insert((
+                    1,
+                    TranslationCheckText::NoSentence.fill(Lang::En, &[("text", text)]),
+                ));
                 continue;
             };
             if number_names(turkish) != number_names(english) {
                 let names = Vec::from_iter(number_names(turkish)).join(", ");
-                problems.insert((*line, Check::OtherNumbers.fill(Lang::En, &[("names", names)])));
+                problems.insert((
+                    *line,
+                    TranslationCheckText::OtherNumbers.fill(Lang::En, &[("names", names)]),
+                ));
             }
             table.insert(search::visible_text(turkish, self), search::visible_text(english, self));
         }
@@ -227,16 +236,16 @@ fn render_figures(
     }
 }
 
-/// A lane's label is either defined by the author or composed of [`LaneWord`] values.
+/// A lane's label is either defined by the author or composed of [`LaneLabel`] values.
 fn translate_lane_labels(
     recording: &RecordedAnimation,
     table: &BTreeMap<String, String>,
 ) -> RecordedAnimation {
     let mut recording = recording.clone();
     for label in recording.lanes.iter_mut().flatten().map(|segment| &mut segment.sight.say) {
-        let replace = |text: String, word: &LaneWord| text.replace(word.pair().tr, word.pair().en);
+        let replace = |text: String, word: &LaneLabel| text.replace(word.pair().tr, word.pair().en);
         let custom = table.get(&*label).cloned();
-        *label = custom.unwrap_or_else(|| LaneWord::ALL.iter().fold(label.clone(), replace));
+        *label = custom.unwrap_or_else(|| LaneLabel::ALL.iter().fold(label.clone(), replace));
     }
     recording
 }

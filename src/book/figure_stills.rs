@@ -134,7 +134,7 @@ impl LiveFigureSpec {
             );
         }
         if self.buttons.is_empty() {
-            return Err(FigureError::NoBreak.text(lang).to_owned());
+            return Err(FigureError::NoButtons.text(lang).to_owned());
         }
         let mut steps =
             self.switches.iter().flat_map(|switch| switch.steps.iter().chain(&switch.undo_steps));
@@ -164,7 +164,7 @@ impl BookSources {
                     errors.push(self.error_at_entry(
                         file,
                         id,
-                        FigureError::Twice.fill(Lang::Tr, &[("name", id)]),
+                        FigureError::Duplicate.fill(Lang::Tr, &[("name", id)]),
                     ));
                 }
                 Ok(stills) => {

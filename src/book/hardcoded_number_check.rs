@@ -3,7 +3,7 @@
 //! A quantity is a number, in digits or words, before a unit of time or size, before a counted noun, or after
 //! `yüzde`. This excludes years, versions, ports and status codes.
 
-use crate::texts::book_pages::Check;
+use crate::texts::book_pages::TranslationCheckText;
 use crate::texts::{Key as _, Lang};
 
 use super::directive_parser::directives;
@@ -85,8 +85,9 @@ pub(super) fn find_hardcoded_in(lang: Lang, text: &str) -> Vec<(usize, String)> 
         Lang::Tr => turkish_quantities(&strip_non_prose(text)),
         Lang::En => english_numbers::find_quantities(&strip_non_prose(text)),
     };
-    let to_problem =
-        |(line, words): (usize, String)| (line, Check::Typed.fill(lang, &[("words", words)]));
+    let to_problem = |(line, words): (usize, String)| {
+        (line, TranslationCheckText::HardcodedNumber.fill(lang, &[("words", words)]))
+    };
     let mut found: Vec<(usize, String)> = quantities.into_iter().map(to_problem).collect();
     let claims = directives(text)
         .filter(|directive| directive.word == "iddia")
@@ -96,7 +97,7 @@ pub(super) fn find_hardcoded_in(lang: Lang, text: &str) -> Vec<(usize, String)> 
         directives(text).filter(|directive| (directive.word, directive.args) == ("elle", "iddia"))
     {
         if !claims.iter().any(|claim| claim.contains(&directive.args.as_ptr())) {
-            found.push((directive.line, Check::OutsideClaim.text(lang).to_owned()));
+            found.push((directive.line, TranslationCheckText::OutsideClaim.text(lang).to_owned()));
         }
     }
     found

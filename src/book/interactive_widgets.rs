@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::texts::book_pages::Page;
+use crate::texts::book_pages::BookPageText;
 use crate::texts::{Key as _, Lang};
 
 use super::animation_model::{LaneSegment, LaneState, RecordedAnimation, sample_time};
@@ -108,10 +108,10 @@ pub(super) fn render_animation_in(
         let _ = writeln!(
             out,
             "<p class=\"sonuc\"><b>{}</b> <span>{outcome}</span></p>",
-            Page::Outcome.text(lang)
+            BookPageText::Outcome.text(lang)
         );
     }
-    let hint = Page::PlayIt.fill(lang, &[("args", escape(&spec.run))]);
+    let hint = BookPageText::PlayIt.fill(lang, &[("args", escape(&spec.run))]);
     out + &format!("<p class=\"kaynak\">{hint}</p></figure>\n\n")
 }
 
@@ -158,7 +158,7 @@ fn lane_alt_text(lang: Lang, spec: &AnimationSpec, segments: &[LaneSegment]) -> 
         .collect();
     let more = segments.len().saturating_sub(MAX_CHANGES);
     let rest = if more > 0 {
-        Page::MoreChanges.fill(lang, &[("count", more.to_string())])
+        BookPageText::MoreChanges.fill(lang, &[("count", more.to_string())])
     } else {
         String::new()
     };
@@ -260,7 +260,7 @@ pub(super) fn render_slider_in(
         for (column, cell) in row.iter().enumerate() {
             let share = cell.unwrap_or(0) * 100 / max(column);
             let text = cell.map_or_else(
-                || Page::Never.text(lang).to_owned(),
+                || BookPageText::Never.text(lang).to_owned(),
                 |number| localize_number(lang, format_rounded(number)),
             );
             let _ = write!(out, "<td style=\"--y:{share}%\">{text}</td>");

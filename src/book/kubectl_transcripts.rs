@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{KubectlProgress, KubectlSession, RunOptions, Timeline};
 use crate::scenario::plan::Plan;
-use crate::texts::book_listings::Listing;
+use crate::texts::book_listings::ListingText;
 use crate::texts::{Key as _, Lang};
 
 use super::BookError;
@@ -106,7 +106,7 @@ fn run_block(
             shared.run().plan().bookmarks.iter().map(|bookmark| bookmark.name.value.as_str());
         let names = names.collect::<Vec<_>>().join(", ");
         let args = [("scenario", scenario), ("at", at), ("all", &names)];
-        return (transcript, Some((*line, Listing::NoMoment.fill(lang, &args))));
+        return (transcript, Some((*line, ListingText::NoMoment.fill(lang, &args))));
     };
     shared.seek(time);
     let mut fork = shared.clone();
@@ -193,10 +193,10 @@ fn check_command_result(
     let missing = command.expected_output.iter().find(|text| !output.contains(text.as_str()));
     let (output, limit) = (indented(output), COMMAND_TIMEOUT.to_string());
     let (text, extra) = match (exit.map(|code| code != 0), command.must_fail) {
-        (None, _) => (Listing::NeverEnds, Some(("limit", &limit))),
-        (Some(true), false) => (Listing::Failed, None),
-        (Some(false), true) => (Listing::DidNotFail, None),
-        (Some(_), _) => (Listing::NotShown, Some(("text", missing?))),
+        (None, _) => (ListingText::NeverEnds, Some(("limit", &limit))),
+        (Some(true), false) => (ListingText::Failed, None),
+        (Some(false), true) => (ListingText::DidNotFail, None),
+        (Some(_), _) => (ListingText::NotShown, Some(("text", missing?))),
     };
     let args = [("command", &command.text), ("output", &output)].into_iter().chain(extra);
     Some(text.fill(lang, &args.collect::<Vec<_>>()))

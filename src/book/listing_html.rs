@@ -1,6 +1,6 @@
 //! Renders manifests with syntax highlighting, and kubectl blocks as terminals.
 
-use crate::texts::book_listings::Listing;
+use crate::texts::book_listings::ListingText;
 use crate::texts::{Key as _, Lang};
 
 use super::directive_expansion::escape;
@@ -18,7 +18,7 @@ pub(super) fn render_manifest(name: &str, yaml: &str, lang: Lang) -> String {
     format!(
         "\n\n<div class=\"dosya\"><p><code>{name}</code></p><pre class=\"yaml\" role=\"group\" \
          aria-label=\"{}\" tabindex=\"0\">{}</pre></div>\n\n",
-        Listing::Manifest.fill(lang, &[("name", &name)]),
+        ListingText::Manifest.fill(lang, &[("name", &name)]),
         lines.join(LINE_BREAK)
     )
 }
@@ -37,9 +37,9 @@ pub(super) fn render_terminal(
     format!(
         "\n\n<div class=\"komutlar\"><pre class=\"terminal\" role=\"group\" aria-label=\"{}\" \
          tabindex=\"0\">{}</pre><p class=\"kaynak\">{}</p></div>\n\n",
-        Listing::Terminal.text(lang),
+        ListingText::Terminal.text(lang),
         entries.collect::<Vec<_>>().join(LINE_BREAK),
-        Listing::Source.fill(lang, &[("scenario", escape(scenario)), ("at", escape(at))])
+        ListingText::Source.fill(lang, &[("scenario", escape(scenario)), ("at", escape(at))])
     )
 }
 

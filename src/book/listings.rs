@@ -1,7 +1,7 @@
 //! Parses the listings of a page: its `manifest` and `kubectl` directives.
 
 use crate::kernel::Span;
-use crate::texts::book_listings::Listing;
+use crate::texts::book_listings::ListingText;
 use crate::texts::{Key as _, Lang};
 
 use super::directive_parser::{Directive, directives, line_of, split_args};
@@ -83,17 +83,18 @@ impl<'t> Listings<'t> {
         let mut args = split_args(directive.args).into_iter();
         let name = args.next().filter(|name| name.ends_with(".yaml") && !name.contains('/'));
         let (Some(name), scenario, None) = (name, args.next(), args.next()) else {
-            self.problems.push((directive.line, Listing::ManifestUsage.text(lang).to_owned()));
+            self.problems.push((directive.line, ListingText::ManifestUsage.text(lang).to_owned()));
             return;
         };
         if self.manifests.iter().any(|other| other.name == name) {
-            self.problems.push((directive.line, Listing::NameTwice.fill(lang, &[("name", &name)])));
+            self.problems
+                .push((directive.line, ListingText::DuplicateName.fill(lang, &[("name", &name)])));
         }
         let yaml = directive.body.unwrap_or_default();
         for (line, width) in (line..).zip(yaml.lines().map(|text| text.chars().count())) {
             if width > MAX_COLUMNS {
                 let args = [("width", width.to_string()), ("most", MAX_COLUMNS.to_string())];
-                self.problems.push((line, Listing::TooWide.fill(lang, &args)));
+                self.problems.push((line, ListingText::TooWide.fill(lang, &args)));
             }
         }
         self.manifests.push(ManifestListing { name, scenario, yaml, line });
@@ -113,7 +114,7 @@ fn parse_block(
     lang: Lang,
 ) -> Result<KubectlBlock, PageProblem> {
     let Ok([scenario, at]) = <[String; 2]>::try_from(split_args(directive.args)) else {
-        return Err((directive.line, Listing::KubectlUsage.text(lang).to_owned()));
+        return Err((directive.line, ListingText::KubectlUsage.text(lang).to_owned()));
     };
     let mut commands: Vec<BlockCommand> = Vec::new();
     let mut lines = (first_line..).zip(directive.body.unwrap_or_default().lines());
@@ -124,7 +125,7 @@ fn parse_block(
         {
             text = format!("{text}\n{}", next.trim_end());
         }
-        let bad = || (line, Listing::BadLine.fill(lang, &[("line", &text)]));
+        let bad = || (line, ListingText::BadLine.fill(lang, &[("line", &text)]));
         let (shows, fails) = (text.strip_prefix("# shows:"), text.strip_prefix("# fails:"));
         if let Some(expected) = shows.or(fails).map(str::trim) {
             let last = commands.last_mut().filter(|_| !expected.is_empty()).ok_or_else(bad)?;
@@ -152,7 +153,7 @@ fn parse_block(
         }
     }
     if !commands.iter().any(|command| matches!(command.action, BlockAction::Kubectl(_))) {
-        return Err((directive.line, Listing::NoCommand.text(lang).to_owned()));
+        return Err((directive.line, ListingText::NoCommand.text(lang).to_owned()));
     }
     Ok(KubectlBlock { scenario, at, commands, line: directive.line })
 }

@@ -12,7 +12,7 @@ use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::{InMemorySources, SourceFiles};
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::scenario::yaml;
-use crate::texts::book_listings::Listing;
+use crate::texts::book_listings::ListingText;
 use crate::texts::{Key as _, Lang};
 
 use super::BookError;
@@ -82,7 +82,7 @@ impl BookSources {
         let (exit, output) = submit_manifest(verb, &manifest.name, manifest.yaml, &mut cluster);
         if exit != Some(0) {
             let args = [("name", &manifest.name), ("output", &indented(&output))];
-            return Err((manifest.line, Listing::Refused.fill(self.lang, &args)));
+            return Err((manifest.line, ListingText::Refused.fill(self.lang, &args)));
         }
         let Some(scenario) = &manifest.scenario else { return Ok(()) };
         listed.iter().try_for_each(|node| {
@@ -169,7 +169,7 @@ fn check_matches_scenario(
     let Some(first) = differences.into_iter().max_by_key(|diff| diff.offset) else {
         let names = applied.iter().map(name_of).collect::<Vec<_>>().join(", ");
         let args = [("scenario", scenario), ("object", &name_of(&json)), ("all", &names)];
-        return Err((listed.span.start, Listing::NotApplied.fill(lang, &args)));
+        return Err((listed.span.start, ListingText::NotApplied.fill(lang, &args)));
     };
     let args = [
         ("path", first.path.trim_start_matches('.')),
@@ -177,7 +177,7 @@ fn check_matches_scenario(
         ("applied", &first.applied),
         ("scenario", scenario),
     ];
-    Err((first.offset, Listing::Differs.fill(lang, &args)))
+    Err((first.offset, ListingText::Differs.fill(lang, &args)))
 }
 
 /// A field whose value in the listing differs from the scenario.

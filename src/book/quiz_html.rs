@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use crate::course::quiz::{Quiz, QuizKind, QuizOption};
-use crate::texts::book_pages::Page;
+use crate::texts::book_pages::BookPageText;
 use crate::texts::{Key as _, Lang};
 
 use super::directive_expansion::escape;
@@ -51,7 +51,7 @@ pub(super) fn render_question_in(lang: Lang, quiz: &Quiz) -> String {
     };
     format!(
         "\n\n<section class=\"sinama\" aria-label=\"{} {}\"><p><strong>{}</strong></p>{body}</section>\n\n",
-        Page::Question.text(lang),
+        BookPageText::Question.text(lang),
         escape(&quiz.id),
         render_inline(&quiz.ask)
     )
@@ -73,9 +73,9 @@ fn render_choices(lang: Lang, quiz: &Quiz, options: &[QuizOption]) -> String {
     let mut out = String::new();
     for option in options {
         let (verdict, explanation) = match (option.right, option.note.as_str()) {
-            (true, "") => (Page::Correct.text(lang), quiz.why.as_str()),
-            (true, note) => (Page::Correct.text(lang), note),
-            (false, note) => (Page::Incorrect.text(lang), note),
+            (true, "") => (BookPageText::Correct.text(lang), quiz.why.as_str()),
+            (true, note) => (BookPageText::Correct.text(lang), note),
+            (false, note) => (BookPageText::Incorrect.text(lang), note),
         };
         // Writing to a String cannot fail.
         let _ = write!(
@@ -93,7 +93,7 @@ fn render_collapsed_answer(lang: Lang, quiz: &Quiz, answer: &str) -> String {
     let explanation = render_inline(&quiz.why);
     format!(
         "<details><summary>{}</summary>{answer}<p>{explanation}</p></details>",
-        Page::ShowAnswer.text(lang)
+        BookPageText::ShowAnswer.text(lang)
     )
 }
 

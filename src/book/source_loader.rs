@@ -11,7 +11,7 @@ use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::render_diagnostics;
 use crate::scenario::source::{ReadError, Sources};
-use crate::texts::book_pages::Check;
+use crate::texts::book_pages::TranslationCheckText;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
 
@@ -261,7 +261,9 @@ impl BookSources {
     fn check_number_drift(&self, number: &Directive<'_>) -> Option<String> {
         let text = number.body.filter(|_| number.word == "sayi")?;
         let new = self.played.phrase(number.args, text)?.ok()?;
-        (new != text).then(|| Check::Moved.fill(self.lang, &[("written", text), ("new", &new)]))
+        (new != text).then(|| {
+            TranslationCheckText::NumberChanged.fill(self.lang, &[("written", text), ("new", &new)])
+        })
     }
 
     /// Checks each topic against its scenario.

@@ -14,7 +14,7 @@ use crate::lab::{Run, host_containers};
 use crate::observe::is_system_pod;
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::Duration;
-use crate::texts::book_pages::Page;
+use crate::texts::book_pages::BookPageText;
 use crate::texts::{Key as _, Lang};
 
 use super::dashboard_view_tables::{ViewTableSpec, render_tables};
@@ -154,7 +154,7 @@ pub(super) fn render_figure(
         "{}{}\n<p class=\"kaynak\">{}</p></figure>\n\n",
         open_figure(("cizim", &drawing.id), "", &drawing.title),
         render_body(lang, drawing, picture),
-        Page::OpenIt.fill(lang, &[("args", escape(&format!("{} --at {at}", drawing.run)))])
+        BookPageText::OpenIt.fill(lang, &[("args", escape(&format!("{} --at {at}", drawing.run)))])
     )
 }
 
@@ -198,8 +198,11 @@ fn render_machines(run: &Run, spec: &MachineSelection, lang: Lang) -> String {
             .and_then(|observation| observation.model.get(Kind::Node, &ObjectKey::new("", name)));
         let reported = node.map(|node| status_cell(node, STATUS_COLUMNS.1)).unwrap_or_default();
         let is_off = machine.slots.iter().all(|slot| run.sim().state(*slot) == ActorState::Crashed);
-        let power_state =
-            if is_off { format!(" · {}", Page::MachineOff.text(lang)) } else { String::new() };
+        let power_state = if is_off {
+            format!(" · {}", BookPageText::MachineOff.text(lang))
+        } else {
+            String::new()
+        };
         let mut items = render_pods(run, name, lang);
         if spec.processes {
             items.extend(machine.slots.iter().filter_map(|slot| render_process(run, *slot, lang)));
@@ -211,8 +214,11 @@ fn render_machines(run: &Run, spec: &MachineSelection, lang: Lang) -> String {
     }
     let waiting = render_pods(run, "", lang);
     if !waiting.is_empty() {
-        let _ =
-            write!(out, "<div><p><b>{}</b></p><ul>{waiting}</ul></div>", Page::NoNode.text(lang));
+        let _ = write!(
+            out,
+            "<div><p><b>{}</b></p><ul>{waiting}</ul></div>",
+            BookPageText::NoNode.text(lang)
+        );
     }
     out + "</div>"
 }
@@ -223,7 +229,7 @@ fn status_cell(object: &Object, column: usize) -> String {
 
 /// Lists a node's pods, or a machine's containers in a scenario without Kubernetes.
 fn render_pods(run: &Run, node: &str, lang: Lang) -> String {
-    let (runs, stopped) = (Page::Runs.text(lang), Page::Stopped.text(lang));
+    let (runs, stopped) = (BookPageText::Runs.text(lang), BookPageText::Stopped.text(lang));
     let item = |name: &str, state: &str| {
         let tone = match state {
             _ if state == "Running" || state == runs => "iyi",
@@ -251,12 +257,12 @@ fn render_pods(run: &Run, node: &str, lang: Lang) -> String {
 /// Renders a Kubernetes component under the name that the book uses.
 fn render_process(run: &Run, slot: Slot, lang: Lang) -> Option<String> {
     let name = match run.sim().world().directory().role(slot)? {
-        ActorRole::ApiServer(_) => Page::ApiServer.text(lang),
+        ActorRole::ApiServer(_) => BookPageText::ApiServer.text(lang),
         ActorRole::Etcd(_) => "etcd",
-        ActorRole::Scheduler(_) => Page::Scheduler.text(lang),
-        ActorRole::Controllers(_) => Page::Controllers.text(lang),
+        ActorRole::Scheduler(_) => BookPageText::Scheduler.text(lang),
+        ActorRole::Controllers(_) => BookPageText::Controllers.text(lang),
         ActorRole::Kubelet(_) => "kubelet",
-        ActorRole::Runtime(_) => Page::Runtime.text(lang),
+        ActorRole::Runtime(_) => BookPageText::Runtime.text(lang),
         ActorRole::Proxy(_) => "kube-proxy",
         ActorRole::Kubectl
         | ActorRole::Balancer
@@ -269,7 +275,7 @@ fn render_process(run: &Run, slot: Slot, lang: Lang) -> Option<String> {
     let state = if run.sim().state(slot) == ActorState::Running {
         String::new()
     } else {
-        format!(" <i>{}</i>", Page::Stopped.text(lang))
+        format!(" <i>{}</i>", BookPageText::Stopped.text(lang))
     };
     Some(format!("<li class=\"surec\">{name}{state}</li>"))
 }
@@ -277,8 +283,8 @@ fn render_process(run: &Run, slot: Slot, lang: Lang) -> Option<String> {
 fn render_etcd_keys(run: &Run, prefixes: &[String], lang: Lang) -> String {
     let mut out = format!(
         "<table><thead><tr><th scope=\"col\">{}</th><th scope=\"col\">{}</th></tr></thead><tbody>",
-        Page::EtcdKey.text(lang),
-        Page::Revision.text(lang)
+        BookPageText::EtcdKey.text(lang),
+        BookPageText::Revision.text(lang)
     );
     for pair in prefixes.iter().flat_map(|prefix| run.sim().world().stored_pairs(prefix)) {
         let key = escape(&pair.key).replace('/', "/<wbr>");

@@ -7,7 +7,7 @@ use crate::scenario::expect::ExpectationSpec as _;
 use crate::scenario::source::Sources;
 use crate::scenario::{Overrides, load};
 use crate::texts::Key as _;
-use crate::texts::book_pages::Check;
+use crate::texts::book_pages::TranslationCheckText;
 
 use super::directive_parser::{directives, split_args};
 use super::search::visible_text;
@@ -48,8 +48,9 @@ pub fn check_topic_section(
     let section: Vec<&str> = lines.take_while(|line| !line.starts_with("## ")).collect();
     let section = visible_text(&section.join("\n"), book);
     let section = section.split_whitespace().collect::<Vec<_>>().join(" ");
-    (row.says.is_empty() || !section.contains(&row.says))
-        .then(|| Check::Untaught.fill(book.lang, &[("id", id), ("says", &row.says)]))
+    (row.says.is_empty() || !section.contains(&row.says)).then(|| {
+        TranslationCheckText::MissingTopic.fill(book.lang, &[("id", id), ("says", &row.says)])
+    })
 }
 
 /// Checks the topic table for missing or duplicate rows, unreadable scenarios and unknown expectations.

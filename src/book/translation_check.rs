@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::course::chapter::FrontMatter;
 use crate::scenario::syntax_tree::SyntaxNode;
-use crate::texts::book_pages::Check;
+use crate::texts::book_pages::TranslationCheckText;
 use crate::texts::{Key as _, Lang};
 
 use super::BookError;
@@ -34,7 +34,7 @@ impl BookSources {
                 let file = if is_listed { file.to_owned() } else { format!("SUMMARY.md: {file}") };
                 errors.push(BookError::at(
                     &path,
-                    (1, english_message(Check::NoTranslation, "file", &file)),
+                    (1, english_message(TranslationCheckText::NoTranslation, "file", &file)),
                 ));
             }
         }
@@ -42,12 +42,13 @@ impl BookSources {
             let original = turkish.pages().find(|(other, _)| page_name(other) == page_name(file));
             let mut problems = match original {
                 Some(original) => differences(text, original),
-                None => vec![(1, Check::NoOriginal.text(Lang::En).to_owned())],
+                None => vec![(1, TranslationCheckText::NoOriginal.text(Lang::En).to_owned())],
             };
             if original.is_some_and(|(original, _)| {
                 untitled_front_matter(self, file) != untitled_front_matter(turkish, original)
             }) {
-                problems.push((1, Check::OtherFrontMatter.text(Lang::En).to_owned()));
+                problems
+                    .push((1, TranslationCheckText::OtherFrontMatter.text(Lang::En).to_owned()));
             }
             problems.extend(self.find_untranslated_words(file, text));
             errors.extend(problems.into_iter().map(|problem| BookError::at(file, problem)));
@@ -86,13 +87,13 @@ impl BookSources {
         let at = |line: usize| {
             let on_line: Vec<&str> =
                 leftovers.iter().copied().filter(|word| line_of(word) == line).collect();
-            (line, english_message(Check::TurkishLeft, "words", &on_line.join(", ")))
+            (line, english_message(TranslationCheckText::TurkishLeft, "words", &on_line.join(", ")))
         };
         lines.into_iter().map(at).collect()
     }
 }
 
-fn english_message(text: Check, name: &str, value: &str) -> String {
+fn english_message(text: TranslationCheckText, name: &str, value: &str) -> String {
     text.fill(Lang::En, &[(name, value)])
 }
 
@@ -183,11 +184,13 @@ fn differences(english: &str, (file, turkish): (&str, &str)) -> Vec<PageProblem>
             extra.remove(index);
         } else {
             let args = [("place", &format!("{file}:{line}")), ("item", item)];
-            problems.push((1, Check::Lacks.fill(Lang::En, &args)));
+            problems.push((1, TranslationCheckText::MissingItem.fill(Lang::En, &args)));
         }
     }
     problems.extend(
-        extra.iter().map(|(line, item)| (*line, english_message(Check::Extra, "item", item))),
+        extra.iter().map(|(line, item)| {
+            (*line, english_message(TranslationCheckText::Extra, "item", item))
+        }),
     );
     if problems.is_empty() {
         // Numbers and claims may be reordered, because word order differs between languages.
@@ -195,11 +198,9 @@ fn differences(english: &str, (file, turkish): (&str, &str)) -> Vec<PageProblem>
             |entry: &&PageProblem| !entry.1.starts_with("sayi ") && !entry.1.starts_with("iddia ");
         let mut pairs = translated.iter().filter(is_block).zip(original.iter().filter(is_block));
         let moved = pairs.find(|(entry, other)| entry.1 != other.1);
-        problems.extend(
-            moved.map(|(entry, other)| {
-                (entry.0, english_message(Check::OtherOrder, "item", &other.1))
-            }),
-        );
+        problems.extend(moved.map(|(entry, other)| {
+            (entry.0, english_message(TranslationCheckText::OtherOrder, "item", &other.1))
+        }));
     }
     problems
 }

@@ -1,6 +1,6 @@
 //! Formats numbers for Turkish prose: `48,7`, `4.480`, `on beş saniye`.
 
-use crate::texts::book_pages::Check;
+use crate::texts::book_pages::TranslationCheckText;
 use crate::texts::{Key as _, Lang};
 
 use super::english_numbers;
@@ -181,7 +181,8 @@ pub(super) fn update_phrase_in(
         Lang::Tr => parse_digits(phrase).or_else(|| parse_number_words(phrase)),
         Lang::En => english_numbers::parse_number(phrase),
     };
-    let old = old.ok_or_else(|| Check::NoNumber.fill(lang, &[("written", phrase)]))?;
+    let old =
+        old.ok_or_else(|| TranslationCheckText::NoNumber.fill(lang, &[("written", phrase)]))?;
     let unit = if lang == Lang::En {
         english_numbers::unit_factor(old.rest)
     } else {
@@ -199,7 +200,9 @@ pub(super) fn update_phrase_in(
     };
     if !fits {
         let new = write(new, if new.is_multiple_of(SCALE) { 0 } else { 3 });
-        return Err(Check::Moved.fill(lang, &[("written", phrase), ("new", &new)]));
+        return Err(
+            TranslationCheckText::NumberChanged.fill(lang, &[("written", phrase), ("new", &new)])
+        );
     }
     let decimals = old.decimals.filter(|_| !is_exact);
     Ok(decimals.map_or_else(|| phrase.to_owned(), |decimals| write(new, decimals) + old.rest))

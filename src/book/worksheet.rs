@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use crate::course::prediction_checks::shuffled_options;
 use crate::course::quiz::{Quiz, QuizKind};
 use crate::texts::Key as _;
-use crate::texts::book_pages::Page;
+use crate::texts::book_pages::BookPageText;
 
 use super::directive_expansion::{escape, to_plain_text};
 use super::directive_parser::directives;
@@ -25,9 +25,13 @@ pub fn render_worksheets(book: &BookSources) -> String {
 
 fn render_worksheet(chapter: &ChapterSource, book: &BookSources) -> String {
     let (number, title) = (chapter.number(), escape(&chapter.front.title));
-    let [only, name, outcome, because] =
-        [Page::OnlyThisSheet, Page::YourName, Page::Outcome, Page::Because]
-            .map(|label| label.text(book.lang));
+    let [only, name, outcome, because] = [
+        BookPageText::OnlyThisSheet,
+        BookPageText::YourName,
+        BookPageText::Outcome,
+        BookPageText::Because,
+    ]
+    .map(|label| label.text(book.lang));
     let mut out = format!(
         "\n\n<section class=\"kagit\" id=\"kagit-{number}\">\n\n## {number}. {title}\n\n\
          <p class=\"yalniz\"><a href=\"#kagit-{number}\">{only}</a></p>\

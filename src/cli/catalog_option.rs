@@ -4,7 +4,7 @@ use std::path::Path;
 
 use clap::{Arg, ArgAction, ArgMatches};
 
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::diagnostics::program_catalog::CatalogOption;
 use crate::texts::escaping::shell_quote;
 use crate::texts::{Key as _, Lang};
@@ -37,7 +37,7 @@ pub(super) fn files(folders: &[String], lang: Lang) -> Result<Vec<String>, Input
     for folder in folders {
         let mut names = list_dir(folder).map_err(|error| {
             let args = [("file", folder.clone()), ("reason", describe_io_error(&error, lang))];
-            InputArgError(Talk::FileUnreadable.fill(lang, &args))
+            InputArgError(CliMessage::FileUnreadable.fill(lang, &args))
         })?;
         names.retain(|name| name.ends_with(".ron") && !Path::new(name).is_dir());
         if names.is_empty() {

@@ -1,8 +1,8 @@
 //! Finds the chapter that an argument names: by its number, its id or the beginning of its id.
 
 use crate::scenario::did_you_mean::nearest;
-use crate::texts::cli::Talk;
-use crate::texts::dashboard::guided_path::Path;
+use crate::texts::cli::CliMessage;
+use crate::texts::dashboard::guided_path::GuidedPathText;
 use crate::texts::{Key, fold};
 
 use super::exit_codes::CliExit;
@@ -17,7 +17,7 @@ pub(super) fn resolve_chapter(input: &str, screen: &mut CliScreen) -> Result<Str
     let ids = chapter_ids();
     find_chapter(input, &ids)
         .map(str::to_owned)
-        .ok_or_else(|| report_unknown_id(Path::NoChapter, input, &ids, screen))
+        .ok_or_else(|| report_unknown_id(GuidedPathText::NoChapter, input, &ids, screen))
 }
 
 /// Reports that `input` is not in `ids`, and suggests similar ids.
@@ -42,8 +42,8 @@ pub(super) fn report_unknown_id(
     if similar.is_empty() {
         similar = ids.to_vec();
     }
-    let hint = Talk::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]);
+    let hint = CliMessage::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]);
     text = format!("{text}\n  {hint}");
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     CliExit::Usage
 }

@@ -4,7 +4,7 @@
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Arg, ArgAction, value_parser};
 
-use crate::texts::cli::Help;
+use crate::texts::cli::HelpText;
 use crate::texts::{Key, Lang};
 
 /// The top-level command, without subcommands.
@@ -12,15 +12,15 @@ pub(super) fn root_command(lang: Lang) -> clap::Command {
     let parts = |name: &'static str, synopsis: &str| usage(lang, name, synopsis);
     clap::Command::new("prova")
         .version(env!("CARGO_PKG_VERSION"))
-        .about(Help::About.text(lang))
-        .after_help(Help::Examples.text(lang))
+        .about(HelpText::About.text(lang))
+        .after_help(HelpText::Examples.text(lang))
         .disable_help_subcommand(true)
         .disable_help_flag(true)
         .disable_version_flag(true)
-        .subcommand_help_heading(Help::Commands.text(lang))
-        .next_help_heading(Help::Options.text(lang))
+        .subcommand_help_heading(HelpText::Commands.text(lang))
+        .next_help_heading(HelpText::Options.text(lang))
         .help_template(help_template(lang))
-        .override_usage(parts("prova", &format!("[{}]", Help::Command.text(lang))))
+        .override_usage(parts("prova", &format!("[{}]", HelpText::Command.text(lang))))
         .args(global_args(lang))
         .arg(version_flag(lang))
 }
@@ -54,11 +54,11 @@ fn usage(lang: Lang, name: &str, synopsis: &str) -> String {
         Lang::Tr => synopsis.to_owned(),
         Lang::En => VALUE_NAMES.iter().fold(synopsis.to_owned(), translate),
     };
-    format!("{} [{}]", format!("{name} {synopsis}").trim_end(), Help::OptionsWord.text(lang))
+    format!("{} [{}]", format!("{name} {synopsis}").trim_end(), HelpText::OptionsWord.text(lang))
 }
 
 fn help_template(lang: Lang) -> String {
-    format!("{{about}}\n\n{} {{usage}}\n\n{{all-args}}{{after-help}}", Help::Usage.text(lang))
+    format!("{{about}}\n\n{} {{usage}}\n\n{{all-args}}{{after-help}}", HelpText::Usage.text(lang))
 }
 
 /// Builds a subcommand with the global options. `synopsis` lists its arguments in the usage line.
@@ -72,7 +72,7 @@ pub(super) fn subcommand(
         .alias(turkish)
         .about(with_alias(lang, about, turkish))
         .disable_help_flag(true)
-        .next_help_heading(Help::Options.text(lang))
+        .next_help_heading(HelpText::Options.text(lang))
         .help_template(help_template(lang))
         .override_usage(usage(lang, &format!("prova {name}"), synopsis))
         .args(global_args(lang))
@@ -82,7 +82,7 @@ pub(super) fn subcommand(
 fn with_alias(lang: Lang, help: impl Key, turkish: &str) -> String {
     let text = help.text(lang);
     match lang {
-        Lang::Tr => format!("{text} ({})", Help::Alias.fill(lang, &[("alias", turkish)])),
+        Lang::Tr => format!("{text} ({})", HelpText::Alias.fill(lang, &[("alias", turkish)])),
         Lang::En => text.to_owned(),
     }
 }
@@ -155,33 +155,33 @@ pub(super) fn positional(
     help: impl Key,
 ) -> Arg {
     let arg = Arg::new(name).value_name(value_name(lang, value));
-    arg.help(help.text(lang)).help_heading(Help::Arguments.text(lang))
+    arg.help(help.text(lang)).help_heading(HelpText::Arguments.text(lang))
 }
 
 fn global_args(lang: Lang) -> [Arg; 8] {
     let colours = choices(lang, &["auto", "always", "never"], &["otomatik", "her-zaman", "asla"]);
     [
-        option(lang, ("lang", "dil"), "tr|en", Help::Lang)
+        option(lang, ("lang", "dil"), "tr|en", HelpText::Lang)
             .value_parser(["tr", "en"])
             .hide_possible_values(true),
-        option(lang, ("color", "renk"), "…", Help::Color)
+        option(lang, ("color", "renk"), "…", HelpText::Color)
             .value_parser(colours)
             .hide_possible_values(true),
-        option(lang, ("course", "kurs"), "KLASÖR", Help::Course),
+        option(lang, ("course", "kurs"), "KLASÖR", HelpText::Course),
         super::catalog_option::option(lang),
-        flag(lang, "quiet", Some("sessiz"), Help::Quiet).short('q'),
-        flag(lang, "verbose", Some("ayrinti"), Help::Verbose).short('v'),
-        flag(lang, "plain", Some("duz"), Help::Plain),
+        flag(lang, "quiet", Some("sessiz"), HelpText::Quiet).short('q'),
+        flag(lang, "verbose", Some("ayrinti"), HelpText::Verbose).short('v'),
+        flag(lang, "plain", Some("duz"), HelpText::Plain),
         Arg::new("help")
             .short('h')
             .long("help")
             .alias("yardim")
             .action(ArgAction::Help)
-            .help(Help::ShowHelp.text(lang)),
+            .help(HelpText::ShowHelp.text(lang)),
     ]
 }
 
 fn version_flag(lang: Lang) -> Arg {
     let arg = Arg::new("version").short('V').long("version").alias("surum");
-    arg.action(ArgAction::Version).help(Help::ShowVersion.text(lang))
+    arg.action(ArgAction::Version).help(HelpText::ShowVersion.text(lang))
 }

@@ -21,8 +21,8 @@ use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::text_encoding::{DecodedFile, decode};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
-use crate::texts::output_files::Output;
+use crate::texts::cli::CliMessage;
+use crate::texts::output_files::OutputFileText;
 
 use super::output::io_error_messages::describe_io_error;
 use super::output::progress::ProgressLine;
@@ -107,7 +107,9 @@ impl InputSources {
                 self.texts.insert(name.clone(), run_kustomize(folder, lang)?.into());
                 names.push(name.clone());
             } else if name.starts_with("http://") || name.starts_with("https://") {
-                return Err(InputArgError(Talk::Address.fill(lang, &[("file", name.as_str())])));
+                return Err(InputArgError(
+                    CliMessage::Address.fill(lang, &[("file", name.as_str())]),
+                ));
             } else if Path::new(name).is_dir() {
                 names.extend(manifests_in(name, lang)?);
             } else if is_pipe(name) && is_manifest(name).is_none() {
@@ -141,7 +143,7 @@ impl InputSources {
     ) -> Result<String, InputArgError> {
         let decoded = decoded.map_err(|error| {
             let args = [("file", input.to_owned()), ("reason", describe_io_error(&error, lang))];
-            InputArgError(Talk::FileUnreadable.fill(lang, &args))
+            InputArgError(CliMessage::FileUnreadable.fill(lang, &args))
         })?;
         let extension = if looks_like_scenario(&decoded.text) { "ron" } else { "yaml" };
         let name = match self.texts.keys().filter(|name| name.starts_with("stdin.")).count() {
@@ -232,17 +234,17 @@ fn run_kustomize(folder: &str, lang: Lang) -> Result<String, InputArgError> {
                     ("program", format!("{program} {verb}")),
                     ("why", describe_io_error(&error, lang)),
                 ];
-                return Err(InputArgError(Talk::KustomizeFailed.fill(lang, &args)));
+                return Err(InputArgError(CliMessage::KustomizeFailed.fill(lang, &args)));
             }
         };
         let text = Some(decode(output.stdout).text).filter(|_| output.status.success());
         return text.ok_or_else(|| {
             let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
             let args = [("program", format!("{program} {verb}")), ("why", stderr)];
-            InputArgError(Talk::KustomizeFailed.fill(lang, &args))
+            InputArgError(CliMessage::KustomizeFailed.fill(lang, &args))
         });
     }
-    Err(InputArgError(Talk::NoKustomize.fill(lang, &[("folder", folder)])))
+    Err(InputArgError(CliMessage::NoKustomize.fill(lang, &[("folder", folder)])))
 }
 
 /// The path of a built-in scenario, for its path or its short name.
@@ -290,20 +292,20 @@ fn is_glob_expansion(listed: &[String], present: &[String]) -> bool {
 fn manifests_in(name: &str, lang: Lang) -> Result<Vec<String>, InputArgError> {
     let mut entries = list_dir(name).map_err(|error| {
         let args = [("file", name.to_owned()), ("reason", describe_io_error(&error, lang))];
-        InputArgError(Talk::FileUnreadable.fill(lang, &args))
+        InputArgError(CliMessage::FileUnreadable.fill(lang, &args))
     })?;
     let folders: Vec<String> = entries.extract_if(.., |path| Path::new(path).is_dir()).collect();
     entries.retain(|path| is_manifest(path) == Some(true));
     if !entries.is_empty() {
         return Ok(entries);
     }
-    let mut text = Talk::EmptyFolder.fill(lang, &[("file", name)]);
+    let mut text = CliMessage::EmptyFolder.fill(lang, &[("file", name)]);
     let has_manifests = |folder: &&String| {
         list_dir(folder).is_ok_and(|paths| paths.iter().any(|path| is_manifest(path) == Some(true)))
     };
     let similar: Vec<&str> = folders.iter().filter(has_manifests).map(String::as_str).collect();
     if !similar.is_empty() {
-        let hint = Talk::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
+        let hint = CliMessage::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
         text = format!("{text}\n  {hint}");
     }
     Err(InputArgError(text))
@@ -322,10 +324,10 @@ pub(super) fn list_dir(folder: &str) -> std::io::Result<Vec<String>> {
 
 /// Builds the error for a missing file, with suggestions.
 pub(super) fn not_found_error(name: &str, lang: Lang) -> InputArgError {
-    let mut text = Talk::FileNotFound.fill(lang, &[("file", name)]);
+    let mut text = CliMessage::FileNotFound.fill(lang, &[("file", name)]);
     let similar = similar_names(name);
     if !similar.is_empty() {
-        let hint = Talk::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
+        let hint = CliMessage::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
         text = format!("{text}\n  {hint}");
     }
     InputArgError(text)
@@ -355,7 +357,7 @@ pub(in crate::cli) fn check_extension(file: &str, lang: Lang) -> Option<String> 
         Some(true) => Path::new(file).with_extension("ron").display().to_string(),
         None => format!("{file}.ron"),
     };
-    Some(Output::NotRon.fill(lang, &[("file", file), ("better", suggestion.as_str())]))
+    Some(OutputFileText::NotRon.fill(lang, &[("file", file), ("better", suggestion.as_str())]))
 }
 
 #[cfg(test)]

@@ -7,8 +7,8 @@ use crate::lab::running_seed;
 use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
-use crate::texts::sweep_panics::Panics;
+use crate::texts::cli::CliMessage;
+use crate::texts::sweep_panics::SweepPanicText;
 
 use super::exit_codes::CliExit;
 use super::{output::console, tui::terminal_setup};
@@ -27,10 +27,10 @@ pub(super) fn install_hook(lang: Lang, storm_hint: fn(Lang) -> Option<String>) {
         // Leave the alternate screen first, so that the message stays visible.
         terminal_setup::restore_terminal();
         default_hook(info);
-        let mut lines = vec![Talk::BugTitle.text(lang).to_owned()];
+        let mut lines = vec![CliMessage::BugTitle.text(lang).to_owned()];
         lines.extend(reproduction_hint(lang));
         lines.extend(storm_hint(lang));
-        lines.push(Talk::BugReport.fill(lang, &[("version", env!("CARGO_PKG_VERSION"))]));
+        lines.push(CliMessage::BugReport.fill(lang, &[("version", env!("CARGO_PKG_VERSION"))]));
         console::print_stderr(&lines.join("\n"));
         // Release builds do not unwind, which makes them smaller and faster to compile.
         std::process::exit(i32::from(CliExit::Bug.code()));
@@ -55,9 +55,9 @@ fn reproduction_hint(lang: Lang) -> Option<String> {
     let (seed, (names, overrides)) = running_seed().zip(sweep.as_ref())?;
     let (key, command) = if SHRINKING.load(Ordering::SeqCst) {
         let options = format!("--seeds {seed} --shrink");
-        (Panics::WhileShrinking, command_line("sweep", names, overrides, &options))
+        (SweepPanicText::WhileShrinking, command_line("sweep", names, overrides, &options))
     } else {
-        (Panics::InSeed, rerun_command(names, overrides, seed))
+        (SweepPanicText::InSeed, rerun_command(names, overrides, seed))
     };
     Some(key.fill(lang, &[("seed", seed.to_string()), ("command", command)]))
 }

@@ -15,9 +15,9 @@ use crate::scenario::render_diagnostics;
 use crate::scenario::source::SourceFiles;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::diagnostics::unreadable_files as file_texts;
-use crate::texts::minor_commands::Commands;
+use crate::texts::minor_commands::MinorCommandText;
 
 use super::catalog_option;
 use super::exit_codes::CliExit;
@@ -45,14 +45,14 @@ pub(super) fn load_inputs(
     let names = match resolved {
         Ok(names) => names,
         Err(error) => {
-            screen.error(&format!("{}: {}", Talk::Error.text(screen.lang), error.0));
+            screen.error(&format!("{}: {}", CliMessage::Error.text(screen.lang), error.0));
             return Err(CliExit::Io);
         }
     };
     let overrides = Overrides { folders: fully_listed_folders(inputs), ..overrides.clone() };
     load_resolved(names, &overrides, sources, json, screen).inspect_err(|_| {
         if let Some(file) = inputs.iter().find(|name| is_recording(name)) {
-            screen.error(&Commands::ReplayHint.fill(screen.lang, &[("file", file)]));
+            screen.error(&MinorCommandText::ReplayHint.fill(screen.lang, &[("file", file)]));
         }
     })
 }
@@ -70,7 +70,7 @@ pub(super) fn load_resolved(
     let lang = screen.lang;
     let paths: Vec<&str> = names.iter().map(String::as_str).collect();
     screen.is_json = json;
-    let progress = ProgressIndicator::start(Talk::Loading, screen);
+    let progress = ProgressIndicator::start(CliMessage::Loading, screen);
     sources.progress = progress.line.clone();
     let loaded = load(&paths, overrides, &sources);
     drop(progress);
@@ -95,13 +95,13 @@ fn in_cluster_clients_note(plan: &Plan, lang: Lang) -> Option<String> {
         })
         .collect();
     let args = [("clients", clients.join(", "))];
-    (!clients.is_empty()).then(|| Talk::FromInside.fill(lang, &args))
+    (!clients.is_empty()).then(|| CliMessage::FromInside.fill(lang, &args))
 }
 
 /// Notes that the arguments are applied one at a time, because a single `kubectl apply` would fail.
 fn sequential_apply_note(plan: &Plan, lang: Lang) -> Option<String> {
     let args = [("count", (plan.further.len() + 1).to_string())];
-    (!plan.further.is_empty()).then(|| Talk::OneByOne.fill(lang, &args))
+    (!plan.further.is_empty()).then(|| CliMessage::OneByOne.fill(lang, &args))
 }
 
 /// An unreadable file on the command line is an I/O error, not an invalid scenario.
@@ -146,12 +146,12 @@ pub(super) fn show_errors(
 ///
 /// Errors: the exit code, after the reason was shown.
 pub(super) fn start_run(prepared: &PreparedPlan, screen: &mut CliScreen) -> Result<Run, CliExit> {
-    let progress = ProgressIndicator::start(Talk::Starting, screen);
+    let progress = ProgressIndicator::start(CliMessage::Starting, screen);
     let run = Run::new(prepared.plan.clone(), RunOptions::default());
     drop(progress);
     run.map_err(|error| {
-        let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", error.to_string())]);
-        screen.error(&format!("{}: {reason}", Talk::Error.text(screen.lang)));
+        let reason = CliMessage::CannotBuild.fill(screen.lang, &[("reason", error.to_string())]);
+        screen.error(&format!("{}: {reason}", CliMessage::Error.text(screen.lang)));
         CliExit::Invalid
     })
 }

@@ -18,8 +18,8 @@ use clap::{Arg, ArgMatches};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::texts::cli::Talk;
-use crate::texts::shards::Shards;
+use crate::texts::cli::CliMessage;
+use crate::texts::shards::ShardText;
 use crate::texts::{Key as _, Lang};
 
 use super::clap_command_tree::option;
@@ -93,8 +93,9 @@ pub(super) enum ShardMode {
 /// `--shard` and `--merge`. The command defines `--out` itself, since it may write more there.
 pub(super) fn args(lang: Lang) -> [Arg; 2] {
     [
-        option(lang, ("shard", "parca"), "3/64", Shards::ShardHelp).requires("out"),
-        option(lang, ("merge", "birlestir"), "KLASÖR", Shards::MergeHelp).conflicts_with("shard"),
+        option(lang, ("shard", "parca"), "3/64", ShardText::ShardHelp).requires("out"),
+        option(lang, ("merge", "birlestir"), "KLASÖR", ShardText::MergeHelp)
+            .conflicts_with("shard"),
     ]
 }
 
@@ -108,7 +109,7 @@ pub(super) fn mode(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Shard
     };
     JobShard::parse(&spec).map(|shard| ShardMode::JobShard(shard, folder)).ok_or_else(|| {
         let args = [("word", spec), ("most", MAX_SHARDS.to_string())];
-        report_error(&Shards::BadShard.fill(screen.lang, &args), CliExit::Usage, screen)
+        report_error(&ShardText::BadShard.fill(screen.lang, &args), CliExit::Usage, screen)
     })
 }
 
@@ -129,7 +130,7 @@ pub(super) fn run<D: Serialize, T: Serialize + DeserializeOwned>(
     };
     let args = [("shard", shard.to_string()), ("file", folder.file(shard).display().to_string())];
     if folder.read::<T>(shard).is_ok() {
-        screen.info(&Shards::Skipped.fill(lang, &args));
+        screen.info(&ShardText::Skipped.fill(lang, &args));
         return CliExit::Success;
     }
     let outcome = shard.seeds(&job.seeds).map(|seeds| run_seeds(seeds, screen));
@@ -140,7 +141,7 @@ pub(super) fn run<D: Serialize, T: Serialize + DeserializeOwned>(
     if let Err(text) = folder.write(shard, &results, lang) {
         return report_error(&text, CliExit::Io, screen);
     }
-    screen.info(&Shards::Written.fill(lang, &args));
+    screen.info(&ShardText::Written.fill(lang, &args));
     CliExit::Success
 }
 
@@ -158,7 +159,7 @@ pub(super) fn merge<D: Serialize + DeserializeOwned, T: DeserializeOwned>(
     let opened = ShardDirectory::open(Path::new(name), verb, expected, lang);
     let (folder, job) = opened.map_err(|text| report_error(&text, CliExit::Io, screen))?;
     for file in folder.stray_files() {
-        screen.error(&Shards::Stray.fill(lang, &[("file", file)]));
+        screen.error(&ShardText::Stray.fill(lang, &[("file", file)]));
     }
     let (mut results, mut unusable) = (Vec::new(), Vec::new());
     for shard in folder.shards() {
@@ -189,7 +190,7 @@ fn incomplete_message(
         ("all", job.shards.to_string()),
         ("indexes", format_ranges(unusable.iter().map(|(shard, _)| shard.index))),
     ];
-    let mut lines = vec![Shards::Incomplete.fill(lang, &args)];
+    let mut lines = vec![ShardText::Incomplete.fill(lang, &args)];
     for (shard, defect) in unusable.iter().take(MAX_LISTED_SHARDS) {
         let args = [
             ("shard", shard.to_string()),
@@ -197,11 +198,12 @@ fn incomplete_message(
             ("command", job.command.clone()),
             ("folder", folder.to_owned()),
         ];
-        lines.push(Shards::Unusable.fill(lang, &args));
+        lines.push(ShardText::Unusable.fill(lang, &args));
     }
     if unusable.len() > MAX_LISTED_SHARDS {
         lines.push(
-            Shards::More.fill(lang, &[("count", (unusable.len() - MAX_LISTED_SHARDS).to_string())]),
+            ShardText::More
+                .fill(lang, &[("count", (unusable.len() - MAX_LISTED_SHARDS).to_string())]),
         );
     }
     lines.join("\n  ")
@@ -218,7 +220,7 @@ fn format_ranges(numbers: impl Iterator<Item = u64>) -> String {
 }
 
 fn report_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     exit
 }
 

@@ -7,7 +7,7 @@ use clap::{Arg, ArgAction, ArgMatches};
 
 use crate::scenario::Overrides;
 use crate::scenario::load::KUSTOMIZED;
-use crate::texts::cli::Help;
+use crate::texts::cli::HelpText;
 use crate::texts::{Key as _, Lang};
 
 use super::clap_command_tree::{
@@ -18,18 +18,18 @@ use crate::cli::bug_option;
 
 /// The options that override a scenario's fields; [`overrides`] reads them.
 pub(super) fn override_args(lang: Lang) -> [Arg; 6] {
-    let bug = repeatable(lang, ("bug", "kusur"), "AD", Help::Bug);
+    let bug = repeatable(lang, ("bug", "kusur"), "AD", HelpText::Bug);
     let help = format!(
         "{}: {}",
-        option_help(lang, Help::Bug, Some("kusur")),
+        option_help(lang, HelpText::Bug, Some("kusur")),
         bug_option::names().join(", ")
     );
     [
-        flag(lang, "create-namespace", Some("ad-alani-yarat"), Help::CreateNamespace),
-        number(lang, ("seed", "tohum"), Help::Seed),
-        number(lang, ("nodes", "dugum"), Help::Nodes),
-        option(lang, ("until", "bitis"), "10m", Help::Until),
-        repeatable(lang, ("set", "ayar"), "AD=DEĞER", Help::Set).allow_hyphen_values(true),
+        flag(lang, "create-namespace", Some("ad-alani-yarat"), HelpText::CreateNamespace),
+        number(lang, ("seed", "tohum"), HelpText::Seed),
+        number(lang, ("nodes", "dugum"), HelpText::Nodes),
+        option(lang, ("until", "bitis"), "10m", HelpText::Until),
+        repeatable(lang, ("set", "ayar"), "AD=DEĞER", HelpText::Set).allow_hyphen_values(true),
         bug.help(help).value_parser(bug_option::names()).hide_possible_values(true),
     ]
 }
@@ -38,26 +38,29 @@ pub(super) fn override_args(lang: Lang) -> [Arg; 6] {
 pub(super) fn kustomize_arg(lang: Lang) -> Arg {
     let arg =
         Arg::new("kustomize").short('k').long("kustomize").value_name(value_name(lang, "KLASÖR"));
-    arg.action(ArgAction::Append).help(Help::Kustomize.text(lang))
+    arg.action(ArgAction::Append).help(HelpText::Kustomize.text(lang))
 }
 
 /// The options for the dashboard's start time, lesson and appearance.
 pub(super) fn display_args(lang: Lang) -> [Arg; 4] {
     let [theme, ascii] = theme_args(lang);
     [
-        option(lang, ("at", "an"), "55s", Help::FrameAt),
+        option(lang, ("at", "an"), "55s", HelpText::FrameAt),
         theme,
         ascii,
-        option(lang, ("lesson", "ders"), "BÖLÜM", Help::Lesson),
+        option(lang, ("lesson", "ders"), "BÖLÜM", HelpText::Lesson),
     ]
 }
 
 pub(super) fn theme_args(lang: Lang) -> [Arg; 2] {
-    [option(lang, ("theme", "tema"), "AD", Help::Theme), flag(lang, "ascii", None, Help::Ascii)]
+    [
+        option(lang, ("theme", "tema"), "AD", HelpText::Theme),
+        flag(lang, "ascii", None, HelpText::Ascii),
+    ]
 }
 
 pub(super) fn mouse_arg(lang: Lang) -> Arg {
-    option(lang, ("mouse", "fare"), "acik|kapali", Help::Mouse)
+    option(lang, ("mouse", "fare"), "acik|kapali", HelpText::Mouse)
         .value_parser(choices(lang, &["on", "off"], &["acik", "kapali"]))
         .hide_possible_values(true)
 }

@@ -156,9 +156,9 @@ fn command_for_placeholder(placeholder: &str) -> Option<Command> {
 mod tests {
     use super::*;
     use crate::dashboard::key_press::parse_key;
-    use crate::texts::cli::Talk;
-    use crate::texts::dashboard::exercise_panel::Task;
-    use crate::texts::dashboard::general::Say;
+    use crate::texts::cli::CliMessage;
+    use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+    use crate::texts::dashboard::general::DashboardText;
 
     fn keymap_with(command: Command, keys: &[&str]) -> Keymap {
         Keymap::default().with(command, keys.iter().filter_map(|key| parse_key(key)).collect())
@@ -198,12 +198,15 @@ mod tests {
         let keys =
             keymap_with(Command::Help, &["ö"]).with(Command::Save, vec![KeyPress::ctrl('s')]);
         let words = MessageFormatter { lang: Lang::Tr, keys: &keys };
-        assert!(words.text(Say::UnknownKey).contains("; ö bütün"));
-        assert!(words.text(Say::Unsaved).contains("(^S)"));
+        assert!(words.text(DashboardText::UnknownKey).contains("; ö bütün"));
+        assert!(words.text(DashboardText::Unsaved).contains("(^S)"));
         let words = MessageFormatter { keys: &Keymap::default(), ..words };
-        assert!(words.text(Say::UnknownKey).contains("; ? bütün"));
-        assert!(words.text(Say::Unsaved).contains("(: kaydet)"), "without a key by its name");
-        let forked = words.fill(Say::Forked, &[("number", "2"), ("name", "{key_help}")]);
+        assert!(words.text(DashboardText::UnknownKey).contains("; ? bütün"));
+        assert!(
+            words.text(DashboardText::Unsaved).contains("(: kaydet)"),
+            "without a key by its name"
+        );
+        let forked = words.fill(DashboardText::Forked, &[("number", "2"), ("name", "{key_help}")]);
         assert!(forked.starts_with("2. dal açıldı: {key_help}. v dalları"), "{forked}");
     }
 
@@ -221,10 +224,10 @@ mod tests {
         assert!(
             hints.into_iter().all(|placeholder| command_for_placeholder(placeholder).is_some())
         );
-        check::<Say>();
-        check::<Task>();
-        check::<crate::texts::dashboard::kubectl::Kubectl>();
-        check::<crate::texts::dashboard::guided_path::Path>();
-        check::<Talk>();
+        check::<DashboardText>();
+        check::<ExercisePanelText>();
+        check::<crate::texts::dashboard::kubectl::KubectlPromptText>();
+        check::<crate::texts::dashboard::guided_path::GuidedPathText>();
+        check::<CliMessage>();
     }
 }

@@ -13,9 +13,9 @@ use crate::course::{Exercise, ExerciseAttempt, ExerciseRecord, ExerciseState, em
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::exercise_panel::Task as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
 use crate::texts::decimal;
-use crate::texts::incidents::Incidents;
+use crate::texts::incidents::IncidentText;
 
 use super::effective_keymap::MessageFormatter;
 use super::lesson_panel::paragraphs;
@@ -145,7 +145,7 @@ impl TaskPanel<'_> {
         ];
         let help = if cfg!(target_arch = "wasm32") { Say::FileInBrowser } else { Say::File };
         let file = match exercise.incident {
-            Some(_) => Incidents::InPanel.text(lang).to_owned(),
+            Some(_) => IncidentText::InPanel.text(lang).to_owned(),
             None => self.words.fill(help, &[("file", exercise.learner_paths().join(", "))]),
         };
         let attempts = self.record.attempts.to_string();
@@ -164,7 +164,10 @@ impl TaskPanel<'_> {
         let handouts = exercise.handouts().into_iter().skip(exercise.learner_paths().len());
         let handouts = handouts.map(|(name, _)| name).collect::<Vec<_>>().join(", ");
         if !handouts.is_empty() {
-            text.push(Text::new(Role::Faint, Incidents::ToRead.fill(lang, &[("files", handouts)])));
+            text.push(Text::new(
+                Role::Faint,
+                IncidentText::ToRead.fill(lang, &[("files", handouts)]),
+            ));
         }
         text.push(Text::state(role, Say::Progress.fill(lang, &state), self.ascii));
         if !skipped.is_empty() {

@@ -11,7 +11,7 @@ use crate::course::{
 };
 use crate::scenario::insert_source_entry::{is_valid_ron, with_field};
 use crate::scenario::source::Sources;
-use crate::texts::dashboard::exercise_panel::Task;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::{Key as _, Lang};
 
 use super::app::{App, GradingUpdate};
@@ -153,7 +153,7 @@ pub fn grade_seed(exercise: &Exercise, work: &Submission, seed: u64, lang: Lang)
 }
 
 fn invalid_exercise_update(error: String, lang: Lang) -> GradingUpdate {
-    GradingUpdate::Wrong(Task::Broken.fill(lang, &[("why", error)]))
+    GradingUpdate::Wrong(ExercisePanelText::Broken.fill(lang, &[("why", error)]))
 }
 
 /// Returns the answer file's text with an answer set, or `None` if the result would be invalid.

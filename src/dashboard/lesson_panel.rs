@@ -7,8 +7,8 @@ use crate::lab::TimeMarker;
 use crate::narration::number_format;
 use crate::scenario::schema::Bookmark;
 use crate::texts::Key as _;
-use crate::texts::dashboard::general::Say;
-use crate::texts::dashboard::guided_path::Path;
+use crate::texts::dashboard::general::DashboardText;
+use crate::texts::dashboard::guided_path::GuidedPathText;
 use crate::texts::{Lang, fold};
 
 use super::effective_keymap::MessageFormatter;
@@ -61,7 +61,7 @@ impl PredictionPrompt {
     #[must_use]
     pub fn text(&self, lang: Lang) -> String {
         let args = [("since", self.since.as_str()), ("name", self.name.as_str())];
-        Say::BetHow.fill(lang, &args)
+        DashboardText::BetHow.fill(lang, &args)
     }
 
     /// Removes sentences that contain both the bookmark's name and a number.
@@ -157,24 +157,24 @@ impl<'r> LessonPanel<'r> {
         if let Some(last) = passages.last_mut().filter(|_| open < self.lesson.passages.len()) {
             last.lines.pop_if(|line| line.0.iter().all(|span| span.role == Role::Title));
         }
-        let plain = |key: Say| PassageView {
+        let plain = |key: DashboardText| PassageView {
             lines: vec![Text::new(Role::Accent, self.words.text(key))],
             ..PassageView::default()
         };
         if let Some(question) = self.question() {
             let name = format!("bet/{}", question.name);
-            let help = Text::new(Role::Faint, self.words.text(Say::BetKeys));
+            let help = Text::new(Role::Faint, self.words.text(DashboardText::BetKeys));
             passages.push(PassageView {
                 target: Some(Target::Named(name)),
-                at: Say::BetHead.text(lang).to_owned(),
+                at: DashboardText::BetHead.text(lang).to_owned(),
                 now: false,
                 lines: vec![Text::new(Role::Strong, question.text(lang)), help],
             });
         } else if open < self.lesson.passages.len() {
             let message = match self.current_passage() {
-                _ if !self.covers_scenario() => Say::LessonAfter,
-                Some(_) => Say::LessonGoesOn,
-                None => Say::LessonBegins,
+                _ if !self.covers_scenario() => DashboardText::LessonAfter,
+                Some(_) => DashboardText::LessonGoesOn,
+                None => DashboardText::LessonBegins,
             };
             passages.push(plain(message));
         }
@@ -186,10 +186,10 @@ impl<'r> LessonPanel<'r> {
         opening.extend((short != Some(full_title)).then(|| Text::new(Role::Title, full_title)));
         if self.current_passage().is_none() && self.covers_scenario() {
             // Put the start hint first, so that a long introduction does not hide it.
-            opening.push(Text::new(Role::Accent, self.words.text(Say::LessonBegins)));
+            opening.push(Text::new(Role::Accent, self.words.text(DashboardText::LessonBegins)));
         }
         if source(&self.lesson.head.id, lang).is_some_and(|(.., source_lang)| source_lang != lang) {
-            opening.push(Text::new(Role::Warning, Path::Untranslated.text(lang)));
+            opening.push(Text::new(Role::Warning, GuidedPathText::Untranslated.text(lang)));
         }
         if let Some(first) = passages.first_mut() {
             first.lines.splice(..0, opening);
@@ -243,7 +243,7 @@ impl<'r> LessonPanel<'r> {
                 ("then", number_format::timestamp(lang, then)),
                 ("at", number_format::timestamp(lang, at)),
             ];
-            lines.push(Text::new(Role::Strong, Say::BranchMoment.fill(lang, &args)));
+            lines.push(Text::new(Role::Strong, DashboardText::BranchMoment.fill(lang, &args)));
             let before =
                 LessonPanel { marks: original, ..*self }.time_since_previous_bookmark(name, then);
             if let Some(((since, elapsed), (_, took))) =
@@ -251,7 +251,7 @@ impl<'r> LessonPanel<'r> {
             {
                 let [elapsed, took] = [elapsed, took].map(|span| number_format::span(lang, span));
                 let args = [("since", since), ("came", &elapsed), ("took", &took)];
-                lines.push(Text::plain(Say::BranchTook.fill(lang, &args)));
+                lines.push(Text::plain(DashboardText::BranchTook.fill(lang, &args)));
             }
         }
         let bookmark = self.bookmarks.iter().find(|bookmark| bookmark.name.value == name);
@@ -291,12 +291,12 @@ impl<'r> LessonPanel<'r> {
                     ("bet", number_format::compact_duration(lang, *prediction)),
                     ("came", elapsed),
                 ];
-                Say::BetCame.fill(lang, &args)
+                DashboardText::BetCame.fill(lang, &args)
             }
             None => {
                 let args =
                     [("since", since.to_owned()), ("name", name.to_owned()), ("came", elapsed)];
-                Say::Took.fill(lang, &args)
+                DashboardText::Took.fill(lang, &args)
             }
         })
     }
@@ -375,7 +375,7 @@ fn passage_target_and_label(
             let label = format!("{} · {bookmark}", number_format::timestamp(lang, at));
             (Some(Target::Moment(at)), label)
         }
-        None => (None, Say::NotReached.fill(lang, &[("name", bookmark)])),
+        None => (None, DashboardText::NotReached.fill(lang, &[("name", bookmark)])),
     }
 }
 
@@ -396,11 +396,11 @@ pub fn paragraphs(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec<Tex
             }
             ProseBlock::Row(cells) => lines.push(Text::plain(cells.join("  ·  "))),
             ProseBlock::Exercise(id) => {
-                let text = words.fill(Say::ExerciseHere, &[("id", id.as_str())]);
+                let text = words.fill(DashboardText::ExerciseHere, &[("id", id.as_str())]);
                 lines.push(Text::state(Role::Act, text, false));
             }
             ProseBlock::Quiz(id) => {
-                let text = words.fill(Say::QuizHere, &[("id", id.as_str())]);
+                let text = words.fill(DashboardText::QuizHere, &[("id", id.as_str())]);
                 lines.push(Text::state(Role::Unknown, text, false));
             }
         }
@@ -450,11 +450,11 @@ pub fn notes_page(title: &str, notes: &str, show_all: bool, words: MessageFormat
         paragraph.push_str(line);
     }
     if lines.is_empty() {
-        lines.push(Text::new(Role::Faint, words.text(Say::NoNotes)));
+        lines.push(Text::new(Role::Faint, words.text(DashboardText::NoNotes)));
     }
     if !show_all && lines.len() > 1 {
         lines.truncate(1);
-        lines.push(Text::new(Role::Accent, words.text(Say::NotesGoOn)));
+        lines.push(Text::new(Role::Accent, words.text(DashboardText::NotesGoOn)));
     }
     Page { title: Text::plain(title), blocks: vec![Block::Prose(lines)] }
 }

@@ -5,9 +5,9 @@
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::general::Say;
-use crate::texts::dashboard::guided_path::Path;
-use crate::texts::dashboard::kubectl::Kubectl;
+use crate::texts::dashboard::general::DashboardText;
+use crate::texts::dashboard::guided_path::GuidedPathText;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
 use crate::texts::escaping::escape_unprintable;
 
 use super::lesson_card::{CardPlacement, LessonCard};
@@ -42,7 +42,7 @@ pub fn numbered_sentences(screen: &Screen) -> Vec<String> {
         .map(|(index, sentence)| {
             let is_selected = sentence.stop.is_some() && sentence.stop.as_ref() == selected;
             let marker = if is_selected {
-                format!("{}: ", Say::SpokenHere.text(screen.lang))
+                format!("{}: ", DashboardText::SpokenHere.text(screen.lang))
             } else {
                 String::new()
             };
@@ -59,10 +59,10 @@ pub fn keys(screen: &Screen) -> String {
         screen.bar.iter().map(|hint| format!("{} {}", hint.said, hint.word)).collect();
     let mut lines = Vec::new();
     if !views.is_empty() {
-        lines.push(Say::SpokenViews.fill(screen.lang, &[("views", views.join(", "))]));
+        lines.push(DashboardText::SpokenViews.fill(screen.lang, &[("views", views.join(", "))]));
     }
     if !keys.is_empty() {
-        lines.push(Say::SpokenKeys.fill(screen.lang, &[("keys", keys.join(", "))]));
+        lines.push(DashboardText::SpokenKeys.fill(screen.lang, &[("keys", keys.join(", "))]));
     }
     lines.join(" ")
 }
@@ -118,7 +118,13 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
         lines.extend(console.latest.iter().cloned().map(plain));
         let typed = format!("{}{}{}", console.input.0, console.input.1, console.placeholder);
         lines.extend((!typed.is_empty()).then(|| plain(format!("kubectl: {typed}"))));
-        lines.push(plain(console.status.as_deref().unwrap_or(Kubectl::Spoken.text(lang)).into()));
+        lines.push(plain(
+            console
+                .status
+                .as_deref()
+                .unwrap_or(KubectlPromptText::ScreenReaderHint.text(lang))
+                .into(),
+        ));
         return lines;
     }
     // Pictures and diagrams already include their headline.
@@ -145,11 +151,15 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
     if let Some(strip) = &screen.strip {
         let args =
             [("now", number_format::timestamp(lang, strip.now)), ("end", strip.end_words(lang))];
-        lines.push(plain(Say::SpokenStrip.fill(lang, &args)));
+        lines.push(plain(DashboardText::SpokenStrip.fill(lang, &args)));
         for mark in &strip.marks {
             let args =
                 [("at", number_format::timestamp(lang, mark.at)), ("name", mark.name.clone())];
-            let key = if mark.at > strip.known { Say::SpokenAhead } else { Say::SpokenMark };
+            let key = if mark.at > strip.known {
+                DashboardText::SpokenAhead
+            } else {
+                DashboardText::SpokenMark
+            };
             lines.push(plain(key.fill(lang, &args)));
         }
     }
@@ -160,7 +170,8 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
 fn describe_step(card: &LessonCard, lang: Lang) -> String {
     let part = card.parts.iter().find(|(_, is_current)| *is_current).map_or("", |(name, _)| name);
     let title = format!("{}: {}", card.chapter, card.title);
-    Path::Where.fill(lang, &[("title", title.as_str()), ("count", &card.count), ("part", part)])
+    GuidedPathText::Position
+        .fill(lang, &[("title", title.as_str()), ("count", &card.count), ("part", part)])
 }
 
 fn collapse_whitespace(text: &str) -> String {

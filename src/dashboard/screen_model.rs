@@ -12,7 +12,7 @@ use crate::narration::number_format;
 use crate::observe::ResponseCounts;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::page_model::{Page, SizeTier, Text};
 use super::picture::Headline;
@@ -200,7 +200,7 @@ impl TimelineStrip {
     pub fn end_words(&self, lang: Lang) -> String {
         match self.end.as_secs() {
             secs if secs >= 120 && secs.is_multiple_of(60) => {
-                Label::Minutes.fill(lang, &[("count", (secs / 60).to_string())])
+                PictureLabel::Minutes.fill(lang, &[("count", (secs / 60).to_string())])
             }
             _ => number_format::compact_duration(lang, self.end.since(SimTime::ZERO)),
         }

@@ -5,7 +5,7 @@
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::screen_reader::Speech;
+use crate::texts::dashboard::screen_reader::ScreenReaderText;
 
 use super::page_model::{
     Block, ChainLink, LaneArrow, Lanes, MachineBox, MachineGroup, Page, PassageView, Sparkline,
@@ -127,7 +127,7 @@ fn describe_machine(machine: &MachineBox, lang: Lang, out: &mut Vec<SpokenLine>)
     parts.extend(machine.notes.iter().map(Text::letters));
     parts.extend(machine.bars.iter().map(|bar| format!("{} {}", bar.name, bar.words)));
     if machine.cells.is_empty() {
-        parts.push(Speech::NothingHere.text(lang).to_owned());
+        parts.push(ScreenReaderText::NothingHere.text(lang).to_owned());
     }
     push_with_target(out, machine.target.as_ref(), parts.join("; "));
     for cell in &machine.cells {
@@ -142,9 +142,9 @@ fn describe_arrow(arrow: &LaneArrow, lanes: &Lanes, lang: Lang) -> String {
         return format!("{} {from} → {to}: {}", arrow.at, arrow.label);
     }
     let key = match (arrow.lost, arrow.from == arrow.to) {
-        (true, _) => Speech::Lost,
-        (false, true) => Speech::Local,
-        (false, false) => Speech::Sent,
+        (true, _) => ScreenReaderText::Lost,
+        (false, true) => ScreenReaderText::Local,
+        (false, false) => ScreenReaderText::Sent,
     };
     let args = [
         ("at", arrow.at.clone()),
@@ -166,12 +166,13 @@ fn describe_series(series: &Sparkline, lang: Lang) -> String {
         ("most", max.to_string()),
         ("about", series.about.clone()),
     ];
-    Speech::Series.fill(lang, &args)
+    ScreenReaderText::Series.fill(lang, &args)
 }
 
 fn describe_passage(passage: &PassageView, lang: Lang, out: &mut Vec<SpokenLine>) {
     if !passage.at.is_empty() {
-        let key = if passage.now { Speech::PassageNow } else { Speech::Passage };
+        let key =
+            if passage.now { ScreenReaderText::PassageNow } else { ScreenReaderText::Passage };
         push_with_target(
             out,
             passage.target.as_ref(),
@@ -185,7 +186,7 @@ fn describe_link(link: &ChainLink, lang: Lang) -> String {
     if link.at.is_empty() {
         return link.text.letters();
     }
-    let key = if link.depth == 0 { Speech::Fact } else { Speech::Because };
+    let key = if link.depth == 0 { ScreenReaderText::Fact } else { ScreenReaderText::Because };
     key.fill(lang, &[("at", link.at.clone()), ("text", link.text.letters())])
 }
 

@@ -128,9 +128,9 @@ fn draw_control_plane(
     }
     type HasRole = fn(ActorRole) -> bool;
     let roles: [(HasRole, W); 3] = [
-        (|role| matches!(role, ActorRole::Scheduler(_)), W::Places),
-        (|role| matches!(role, ActorRole::Controllers(_)), W::Repairs),
-        (|role| matches!(role, ActorRole::Etcd(_)), W::Stores),
+        (|role| matches!(role, ActorRole::Scheduler(_)), W::SchedulerRole),
+        (|role| matches!(role, ActorRole::Controllers(_)), W::ControllerRole),
+        (|role| matches!(role, ActorRole::Etcd(_)), W::EtcdRole),
     ];
     let cells =
         Rect::new(x, rect.y + 46, max_width, 42).columns(3, if canvas.narrow { 4 } else { 16 });
@@ -155,7 +155,7 @@ fn draw_control_plane(
         canvas.rect("box", button);
         canvas.text("m", (button.center_x(), button.y + 18), button.w, "kubectl");
     }
-    parts::draw_process(canvas, api_rect, api, W::Hub.text(lang));
+    parts::draw_process(canvas, api_rect, api, W::ApiServerRole.text(lang));
     (api_rect, api.is_running)
 }
 

@@ -9,7 +9,7 @@ use crate::dashboard::views::figure_models;
 use crate::kernel::SimTime;
 use crate::narration::number_format;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::{Rect, StatusColor, SvgCanvas, scale_length};
 use super::{DrawResult, FigureKind, FigureSpec, parts};
@@ -75,8 +75,9 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let cells: Vec<Rect> = page.row(page.y, 42).columns(2, 8).collect();
     if let Some((process, cell)) = controllers.zip(cells.first()) {
         let next = cluster.scaler.as_ref().and_then(|scaler| scaler.next);
-        let next = next
-            .map(|delay| Label::ScalerNext.fill(lang, &[("secs", delay.as_secs().to_string())]));
+        let next = next.map(|delay| {
+            PictureLabel::ScalerNext.fill(lang, &[("secs", delay.as_secs().to_string())])
+        });
         parts::draw_process(
             canvas,
             *cell,
@@ -86,9 +87,10 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     }
     if let Some((customers, cell)) = cluster.customers.zip(cells.get(1)) {
         let tone = if customers.late.lost > 0 { StatusColor::Lost } else { StatusColor::Healthy };
-        let lost = Label::Lost.fill(lang, &[("count", number_format::count(lang, customers.lost))]);
+        let lost =
+            PictureLabel::Lost.fill(lang, &[("count", number_format::count(lang, customers.lost))]);
         canvas.open_group(tone, None);
-        parts::draw_tile(canvas, *cell, tone, [Label::Customers.text(lang), &lost]);
+        parts::draw_tile(canvas, *cell, tone, [PictureLabel::Customers.text(lang), &lost]);
         canvas.close_group();
     }
     let times = [spec.from, millis(chart.now), spec.until];

@@ -10,7 +10,7 @@ pub use svg::{SVG_SIGNATURE, render_svg};
 pub use terminal::render_terminal;
 
 use crate::lab::{DistributionSummary, quantiles};
-use crate::texts::sweep_plots::Plots;
+use crate::texts::sweep_plots::SweepPlotText;
 use crate::texts::verdict::SweepText;
 use crate::texts::{Key as _, Lang, decimal};
 
@@ -100,7 +100,7 @@ impl DistributionChart {
     /// The title, with a note if the axis is logarithmic.
     fn heading(&self, axis: Option<&Axis>, lang: Lang) -> String {
         match axis.filter(|axis| axis.is_logarithmic) {
-            Some(_) => Plots::Logarithmic.fill(lang, &[("title", &self.title)]),
+            Some(_) => SweepPlotText::Logarithmic.fill(lang, &[("title", &self.title)]),
             None => self.title.clone(),
         }
     }

@@ -4,7 +4,7 @@ use crate::dashboard::picture::{ClusterPicture, MachineFault, NodeView, Reported
 use crate::dashboard::view_context::ViewContext;
 use crate::scenario::plan::Plan;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::figures::FigureLabel as W;
 
 use super::canvas::{Rect, StatusColor, SvgCanvas};
@@ -39,8 +39,8 @@ pub(super) fn status_text(canvas: &SvgCanvas, node: &NodeView) -> &'static str {
         ReportedStatus::Ready => "Ready",
         ReportedStatus::NotReady => "NotReady",
         ReportedStatus::Unknown => "Unknown",
-        ReportedStatus::Nothing => Label::Boots.text(canvas.lang),
-        ReportedStatus::Deleted => Label::Deleted.text(canvas.lang),
+        ReportedStatus::Nothing => PictureLabel::Boots.text(canvas.lang),
+        ReportedStatus::Deleted => PictureLabel::Deleted.text(canvas.lang),
     }
 }
 
@@ -124,7 +124,7 @@ pub(super) fn draw_uplink(
 
 /// A one-word label for a node's fault, cordon or pressure condition.
 pub(super) fn problem_label(canvas: &SvgCanvas, node: &NodeView) -> String {
-    let label = node.label().or(node.cordoned.then_some(Label::Cordoned));
+    let label = node.label().or(node.cordoned.then_some(PictureLabel::Cordoned));
     let word = label.map(|label| label.text(canvas.lang)).or(node.pressure.as_deref());
     word.unwrap_or_default().to_owned()
 }

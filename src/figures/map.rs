@@ -8,7 +8,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::texts::figures::FigureLabel as W;
 
@@ -106,7 +106,7 @@ fn draw_control_plane(
             }
         }
     }
-    canvas.text("q", (band.x + 8, status_y + 13), band.w, Label::Believed.text(lang));
+    canvas.text("q", (band.x + 8, status_y + 13), band.w, PictureLabel::Believed.text(lang));
     for (node, column) in cluster.nodes().zip(columns) {
         machines::draw_reported_status(
             canvas,
@@ -121,12 +121,12 @@ fn draw_control_plane(
 /// Draws the administrator of a deployment without Kubernetes. Returns the bottom y.
 fn draw_administrator(canvas: &mut SvgCanvas, person: &AdministratorView, columns: &[Rect]) -> i32 {
     let (lang, page) = (canvas.lang, canvas.page);
-    let activity = format!("{}: {}", Label::Person.text(lang), person.does);
+    let activity = format!("{}: {}", PictureLabel::Person.text(lang), person.does);
     let status_y = page.y + 22 + LINE_HEIGHT * to_i32(wrap_text(&activity, page.w - 16).len());
     let band = page.row(page.y, status_y + 42);
     canvas.rect("band", band);
     canvas.wrapped_text("", (band.x + 8, band.y + 20), band.w - 16, &activity);
-    canvas.text("q", (band.x + 8, status_y), band.w, Label::Known.text(lang));
+    canvas.text("q", (band.x + 8, status_y), band.w, PictureLabel::Known.text(lang));
     for (status, column) in person.knows.iter().zip(columns) {
         canvas.open_group(
             if status.is_wrong { StatusColor::Warning } else { StatusColor::Plain },

@@ -8,7 +8,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::texts::figures::FigureLabel as W;
 use crate::texts::{Key as _, Lang};
@@ -81,7 +81,7 @@ fn pod_state(pod: &PodView, cluster: &ClusterPicture, lang: Lang) -> (StatusColo
     let (tone, word) = match pod.look {
         PodDisplayState::Works => (StatusColor::Healthy, ""),
         PodDisplayState::Starts(_) => (StatusColor::Starting, W::Starting.text(lang)),
-        PodDisplayState::Full => (StatusColor::Warning, Label::Full.text(lang)),
+        PodDisplayState::Full => (StatusColor::Warning, PictureLabel::Full.text(lang)),
         PodDisplayState::Broken if pod.word == "Running" => {
             (StatusColor::Lost, LayerLabel::NotReady.text(lang))
         }
@@ -184,9 +184,9 @@ pub(super) fn draw_pending_pods(canvas: &mut SvgCanvas, cluster: &ClusterPicture
     let note = |reason: PendingReason| match reason {
         PendingReason::Look => "Pending".to_owned(),
         PendingReason::Cpu | PendingReason::Memory => {
-            format!("Pending: {}", Label::NoFit.text(lang))
+            format!("Pending: {}", PictureLabel::NoFit.text(lang))
         }
-        PendingReason::Match => format!("Pending: {}", Label::NoMatch.text(lang)),
+        PendingReason::Match => format!("Pending: {}", PictureLabel::NoMatch.text(lang)),
     };
     let cells: Vec<Rect> = canvas.page.inset(6).columns(per_row, 5).collect();
     let visible = || cluster.waiting.iter().zip(&cells);
@@ -194,7 +194,7 @@ pub(super) fn draw_pending_pods(canvas: &mut SvgCanvas, cluster: &ClusterPicture
     let tray = canvas.page.row(top + 8, h + 32);
     canvas.open_group(StatusColor::Warning, None);
     canvas.rect("frame", tray);
-    let title = format!("{}: {}", W::Unplaced.text(lang), cluster.queue);
+    let title = format!("{}: {}", W::Unscheduled.text(lang), cluster.queue);
     canvas.text("s c", (tray.x + 8, tray.y + 18), tray.w - 16, &title);
     for (pod, cell) in visible() {
         draw_tile(
@@ -260,11 +260,13 @@ pub(super) fn draw_requests(
         canvas.close_group();
     }
     canvas.rect("band", band);
-    let rate = Label::Rate.fill(lang, &[("rate", number_format::rate(lang, customers.rate))]);
+    let rate =
+        PictureLabel::Rate.fill(lang, &[("rate", number_format::rate(lang, customers.rate))]);
     let text_width = if canvas.narrow { 170 } else { 220 };
-    let title = format!("{} · {rate}", Label::Customers.text(lang));
+    let title = format!("{} · {rate}", PictureLabel::Customers.text(lang));
     canvas.text("", (band.x + 8, band.y + 20), text_width, &title);
-    let lost = Label::Lost.fill(lang, &[("count", number_format::count(lang, customers.lost))]);
+    let lost =
+        PictureLabel::Lost.fill(lang, &[("count", number_format::count(lang, customers.lost))]);
     canvas
         .open_group(if customers.lost > 0 { StatusColor::Lost } else { StatusColor::Plain }, None);
     canvas.text(

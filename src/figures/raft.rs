@@ -8,7 +8,7 @@ use crate::dashboard::views::figure_models;
 use crate::kernel::{OrderedSet, SimTime};
 use crate::scenario::plan::Plan;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::figures::{FigureControl, FigureLabel as W};
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
@@ -27,15 +27,15 @@ pub(super) fn fits(plan: &Plan) -> bool {
     (1..=5).contains(&plan.cluster.etcd) && plan.by_hand.is_none() && plan.cluster.nodes.len() <= 10
 }
 
-pub(super) const fn role_style(role: EtcdMemberState) -> (StatusColor, Label) {
+pub(super) const fn role_style(role: EtcdMemberState) -> (StatusColor, PictureLabel) {
     match role {
-        EtcdMemberState::Leader => (StatusColor::Healthy, Label::Leader),
-        EtcdMemberState::Follower => (StatusColor::Plain, Label::Follower),
-        EtcdMemberState::Learner => (StatusColor::Starting, Label::Learner),
-        EtcdMemberState::Removed => (StatusColor::Off, Label::Removed),
-        EtcdMemberState::Candidate => (StatusColor::Warning, Label::Candidate),
-        EtcdMemberState::Dead => (StatusColor::Lost, Label::Dead),
-        EtcdMemberState::Frozen => (StatusColor::Lost, Label::Frozen),
+        EtcdMemberState::Leader => (StatusColor::Healthy, PictureLabel::Leader),
+        EtcdMemberState::Follower => (StatusColor::Plain, PictureLabel::Follower),
+        EtcdMemberState::Learner => (StatusColor::Starting, PictureLabel::Learner),
+        EtcdMemberState::Removed => (StatusColor::Off, PictureLabel::Removed),
+        EtcdMemberState::Candidate => (StatusColor::Warning, PictureLabel::Candidate),
+        EtcdMemberState::Dead => (StatusColor::Lost, PictureLabel::Dead),
+        EtcdMemberState::Frozen => (StatusColor::Lost, PictureLabel::Frozen),
     }
 }
 
@@ -137,7 +137,7 @@ fn draw_member(
     let lang = canvas.lang;
     let is_deposed = member.led && !member.standing.is_down();
     let (tone, label) = if is_deposed {
-        (StatusColor::Warning, Label::OldLeader)
+        (StatusColor::Warning, PictureLabel::OldLeader)
     } else {
         role_style(member.standing)
     };
@@ -164,14 +164,16 @@ fn draw_member(
         "m q",
         (x, y + 26),
         62,
-        &Label::Term.fill(lang, &[("term", member.term.to_string())]),
+        &PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]),
     );
     let note = match member.standing {
         EtcdMemberState::Candidate => {
-            format!("{} {}/{}", Label::Votes.text(lang), member.votes, election.majority)
+            format!("{} {}/{}", PictureLabel::Votes.text(lang), member.votes, election.majority)
         }
-        _ if member.standing.is_down() && member.led => Label::OldLeader.text(lang).to_owned(),
-        _ if member.is_cut => Label::Cut.text(lang).to_owned(),
+        _ if member.standing.is_down() && member.led => {
+            PictureLabel::OldLeader.text(lang).to_owned()
+        }
+        _ if member.is_cut => PictureLabel::Cut.text(lang).to_owned(),
         EtcdMemberState::Leader
         | EtcdMemberState::Follower
         | EtcdMemberState::Learner
@@ -204,11 +206,11 @@ fn draw_messages(canvas: &mut SvgCanvas, all: &[(SimTime, ElectionMessage)], cen
             continue;
         };
         let label = match message.word {
-            ElectionMessageKind::WouldYou => Some(Label::AskWould),
-            ElectionMessageKind::Vote => Some(Label::AskVote),
-            ElectionMessageKind::Yes => Some(Label::SayYes),
-            ElectionMessageKind::No => Some(Label::SayNo),
-            ElectionMessageKind::Write => Some(Label::SayWrite),
+            ElectionMessageKind::WouldYou => Some(PictureLabel::AskWould),
+            ElectionMessageKind::Vote => Some(PictureLabel::AskVote),
+            ElectionMessageKind::Yes => Some(PictureLabel::SayYes),
+            ElectionMessageKind::No => Some(PictureLabel::SayNo),
+            ElectionMessageKind::Write => Some(PictureLabel::SayWrite),
             ElectionMessageKind::Lead | ElectionMessageKind::Have | ElectionMessageKind::Other => {
                 None
             }

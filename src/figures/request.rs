@@ -5,8 +5,8 @@ use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::api_requests::RequestWords;
-use crate::texts::dashboard::views::flow_diagrams::Guards;
+use crate::texts::dashboard::views::api_requests::RequestViewText;
+use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText;
 use crate::texts::figures::FigureLabel as W;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
@@ -86,9 +86,9 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
 fn stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Point) {
     let lang = canvas.lang;
     let checks = [
-        (Guards::Who.text(lang), "authentication", W::Authentication),
-        (Guards::May.text(lang), "authorization", W::Authorization),
-        (RequestWords::Admission.text(lang), "admission", W::Admission),
+        (AccessControlFlowText::Who.text(lang), "authentication", W::Authentication),
+        (AccessControlFlowText::May.text(lang), "authorization", W::Authorization),
+        (RequestViewText::Admission.text(lang), "admission", W::Admission),
     ];
     let check = checks.into_iter().find(|(name, ..)| *name == stage.name);
     let toggle =

@@ -5,7 +5,7 @@ use crate::dashboard::picture::{LayerKind, NodeView, Picture, ProcessView};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::figures::FigureLabel as W;
 
 use super::architecture::draw_connection;
@@ -27,7 +27,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let (lang, page) = (canvas.lang, canvas.page);
     let band = page.row(page.y, 28 + STATUS_HEIGHT);
     canvas.rect("band", band);
-    canvas.text("q", (band.x + 8, band.y + 18), band.w, Label::Believed.text(lang));
+    canvas.text("q", (band.x + 8, band.y + 18), band.w, PictureLabel::Believed.text(lang));
     let top = band.bottom() + UPLINK_HEIGHT;
     let columns = machines::columns(canvas, &cluster, page);
     let area = |column: &Rect| column.inset(5).row(top + STACK_HEIGHT, 0);

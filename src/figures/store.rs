@@ -7,7 +7,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::figures::FigureLabel as W;
 
 use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
@@ -28,10 +28,10 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let api = page.inset(page.w / 4).row(page.y, 38);
     let band = page.row(api.bottom() + 44, 118);
     let outage = cluster.shut.map(|reason| match reason {
-        WriteOutage::NoLeader => Label::NoLeader,
-        WriteOutage::NoMajority => Label::NoMajority,
-        WriteOutage::NoApi => Label::NoApi,
-        WriteOutage::NoSpace => Label::NoSpace,
+        WriteOutage::NoLeader => PictureLabel::NoLeader,
+        WriteOutage::NoMajority => PictureLabel::NoMajority,
+        WriteOutage::NoApi => PictureLabel::NoApi,
+        WriteOutage::NoSpace => PictureLabel::NoSpace,
     });
     let link = [(page.center_x(), api.bottom()), (page.center_x(), band.y)];
     canvas
@@ -72,7 +72,7 @@ fn draw_members(
     let cells = band.inset(4).row(band.y + 6, 84).columns(cluster.etcd.len(), 2);
     for (member, cell) in cluster.etcd.iter().zip(cells) {
         let (tone, label) = raft::role_style(member.standing);
-        let label = if member.is_slow { Label::SlowDisk } else { label }.text(lang);
+        let label = if member.is_slow { PictureLabel::SlowDisk } else { label }.text(lang);
         let process = processes.iter().find(|process| process.name == member.name);
         canvas.open_group(
             tone,

@@ -1,7 +1,7 @@
 //! Writes a plan as a commented scenario.
 
 use crate::kernel::Span;
-use crate::texts::storm::Written;
+use crate::texts::storm::StormScenarioText;
 use crate::texts::{Key as _, Lang};
 
 use super::plan::{PropertyCheck, StormPlan};
@@ -20,7 +20,7 @@ pub(super) struct ScenarioAnnotations {
 
 pub(super) fn write(plan: &StormPlan, remarks: &ScenarioAnnotations) -> String {
     let (ending, lang) = (plan.ending(), remarks.lang);
-    let comment = |key: Written| format!("// {}", key.text(lang));
+    let comment = |key: StormScenarioText| format!("// {}", key.text(lang));
     let mut fields = vec![
         format!("title: {:?},", remarks.title),
         format!("notes: {:?},", remarks.notes),
@@ -30,14 +30,16 @@ pub(super) fn write(plan: &StormPlan, remarks: &ScenarioAnnotations) -> String {
     ];
     fields.extend(plan.setup.load_fields().into_iter().map(|field| field + ","));
     let mut steps = Vec::new();
-    for (key, section) in [(Written::Storm, &plan.steps), (Written::Healing, &ending.steps)] {
+    for (key, section) in
+        [(StormScenarioText::Storm, &plan.steps), (StormScenarioText::Healing, &ending.steps)]
+    {
         let section: Vec<_> = section.iter().filter(|step| step.at <= ending.until).collect();
         steps.extend((!section.is_empty()).then(|| comment(key)));
         steps.extend(section.into_iter().map(|step| step.to_ron() + ","));
     }
     fields.extend((!steps.is_empty()).then(|| format_block("steps: [", steps, "],")));
     fields.push(format_block("expect: [", ending.checks.iter().map(format_check).collect(), "],"));
-    let name = Written::Bookmark.text(lang);
+    let name = StormScenarioText::Bookmark.text(lang);
     let bookmark = |at: Span| format!("bookmarks: [(name: {name:?}, at: \"{at}\")],");
     fields.extend(remarks.bookmark.map(bookmark));
     let header: String = remarks.header.lines().map(|line| format!("// {line}\n")).collect();
@@ -65,7 +67,7 @@ fn cluster_lines(plan: &StormPlan, lang: Lang) -> Vec<String> {
     }
     settings.retain(|(name, _)| bugs.iter().all(|(bug, _)| bug != name));
     if !(settings.is_empty() && bugs.is_empty()) {
-        let remark = Written::Bug.text(lang);
+        let remark = StormScenarioText::Bug.text(lang);
         lines.push("settings: {".to_owned());
         lines.extend(
             bugs.iter().map(|(name, value)| format!("    {name:?}: {value:?}, // {remark}")),

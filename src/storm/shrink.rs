@@ -5,7 +5,7 @@
 //! Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002).
 
 use crate::kernel::Span;
-use crate::texts::storm::Written;
+use crate::texts::storm::StormScenarioText;
 use crate::texts::{Key as _, Lang};
 
 use super::Storm;
@@ -205,7 +205,8 @@ impl Counterexample {
             ("after", self.plan.step_count().to_string()),
         ];
         let [header, title, notes] =
-            [Written::Header, Written::Title, Written::Notes].map(|key| key.fill(lang, &args));
+            [StormScenarioText::Header, StormScenarioText::Title, StormScenarioText::Notes]
+                .map(|key| key.fill(lang, &args));
         let remarks = ScenarioAnnotations {
             lang,
             header,

@@ -1,8 +1,11 @@
 //! Messages of `prova book`.
 
+#[doc(hidden)]
+pub use crate::aliases::book_command::*;
+
 crate::texts! {
-    /// The talk of the book's maker.
-    pub enum BookTalk {
+    /// Help and status messages of `prova book`.
+    pub enum BookMessage {
         NoBook {
             tr: "bu klasörde book/src/SUMMARY.md yok; programla birlikte gelen kitap kullanılıyor",
             en: "there is no book/src/SUMMARY.md here; using the built-in book",
@@ -72,7 +75,7 @@ crate::texts! {
 
 crate::texts! {
     /// Messages about the site's folder and its engine.
-    pub enum SiteTalk {
+    pub enum SiteMessage {
         Out {
             tr: "Sitenin yazılacağı klasör (öntanımlı: target/book)",
             en: "Folder to write the site to; default: target/book",
@@ -111,8 +114,8 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn both_languages_are_there() {
-        crate::texts::assert_complete::<super::BookTalk>();
-        crate::texts::assert_complete::<super::SiteTalk>();
+    fn both_languages_are_complete() {
+        crate::texts::assert_complete::<super::BookMessage>();
+        crate::texts::assert_complete::<super::SiteMessage>();
     }
 }

@@ -1,8 +1,8 @@
 //! Texts of the book's manifests and kubectl blocks, and of their checks.
 
 crate::texts! {
-    /// What a page says around a listing or a fold, and what the check says of them.
-    pub enum Listing {
+    /// Captions and validation errors for listings and collapsible sections.
+    pub enum ListingText {
         Manifest { tr: "{name} dosyası", en: "The file {name}" },
         Terminal { tr: "Komutlar ve çıktıları", en: "Commands and their output" },
         Source {
@@ -36,7 +36,7 @@ crate::texts! {
             tr: "blok şöyle başlamalı: kubectl SENARYO \"yer imi ya da zaman\"",
             en: "a block must begin like this: kubectl SCENARIO \"bookmark or time\"",
         },
-        NameTwice {
+        DuplicateName {
             tr: "bu sayfada {name} adlı bir manifest zaten var; başka bir ad verin",
             en: "this page has a manifest {name} already; choose another name",
         },
@@ -84,7 +84,7 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn both_languages_are_there() {
-        crate::texts::assert_complete::<super::Listing>();
+    fn both_languages_are_complete() {
+        crate::texts::assert_complete::<super::ListingText>();
     }
 }

@@ -1,9 +1,9 @@
-//! What the pages of the book say by themselves, and the checks of a translation.
+//! Generated text of the book's pages, and messages of the translation checks.
 
 crate::texts! {
-    /// Words around the text of the authors.
-    pub enum Page {
-        Imprint { tr: "{number}. bölüm · yaklaşık {minutes} dakika", en: "Chapter {number} · about {minutes} minutes" },
+    /// Labels that the build adds around the authored text.
+    pub enum BookPageText {
+        ChapterInfo { tr: "{number}. bölüm · yaklaşık {minutes} dakika", en: "Chapter {number} · about {minutes} minutes" },
         Unfinished { tr: "taslak: henüz bitmedi", en: "draft: not finished yet" },
         Draft { tr: "taslak", en: "draft" },
         ReadFirst { tr: "önce", en: "read first:" },
@@ -62,8 +62,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Words of the frame; `theme/index.hbs` and the build name them as `%Name%`.
-    pub enum Frame {
+    /// Text of the page template, referenced as `%Name%` in `theme/index.hbs` and the build.
+    pub enum BookThemeText {
         SkipToContent { tr: "İçeriğe geç", en: "Skip to content" },
         Search { tr: "Kitapta ara", en: "Search the book" },
         Chapters { tr: "Bölümler", en: "Chapters" },
@@ -92,8 +92,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What a lane shows by itself. A phrase stands before the words that it contains.
-    pub enum LaneWord {
+    /// Built-in lane labels. A phrase must be listed before the words it contains.
+    pub enum LaneLabel {
         NoRequests { tr: "istek yok", en: "no requests" },
         NoRules { tr: "kural yok", en: "no rules" },
         AllLost { tr: "hepsi kayboluyor", en: "all are lost" },
@@ -118,19 +118,19 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Faults that a translator can meet.
-    pub enum Check {
-        Typed {
+    /// Errors reported to translators.
+    pub enum TranslationCheckText {
+        HardcodedNumber {
             tr: "“{words}” elle yazılmış: koşudan alın (`sayi`) ya da nedenini yazın (`elle`)",
             en: "“{words}” is typed: take it from the run (`sayi`) or say why not (`elle`)",
         },
         OutsideClaim { tr: "bu sayı bir iddianın içinde değil", en: "this number is not inside a claim" },
         NoNumber { tr: "`{written}` sayı değil", en: "`{written}` does not begin with a number" },
-        Moved {
+        NumberChanged {
             tr: "burada {written} yazıyor, koşuda ise {new}; cümleyi yeniden okuyun",
             en: "this says {written}, but the run says {new}; read the sentence again",
         },
-        Untaught { tr: "{id}: bu başlığın altında “{says}” yazmıyor", en: "{id}: “{says}” does not stand under this heading" },
+        MissingTopic { tr: "{id}: bu başlığın altında “{says}” yazmıyor", en: "{id}: “{says}” does not stand under this heading" },
         NoTranslation { tr: "{file} dosyasının İngilizcesi yok", en: "{file} has no translation" },
         NoOriginal { tr: "bu dosyanın Türkçesi yok", en: "this file has no Turkish original" },
         NoSentence { tr: "şunun İngilizcesi yok: {text}", en: "no translation of: {text}" },
@@ -143,7 +143,7 @@ crate::texts! {
             tr: "ön bilgi, `title` ve `en` dışında Türkçesiyle aynı olmalı",
             en: "the front matter must equal the Turkish, apart from `title` and `en`",
         },
-        Lacks { tr: "{place} içindeki şu öğe burada yok: {item}", en: "this is in {place} but not here: {item}" },
+        MissingItem { tr: "{place} içindeki şu öğe burada yok: {item}", en: "this is in {place} but not here: {item}" },
         Extra { tr: "Türkçede böyle değil: {item}", en: "this is not so in the Turkish: {item}" },
         OtherOrder { tr: "Türkçede burada şu var: {item}", en: "at this place the Turkish has: {item}" },
         TurkishLeft {
@@ -156,10 +156,10 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn both_languages_are_there() {
-        crate::texts::assert_complete::<super::Page>();
-        crate::texts::assert_complete::<super::Frame>();
-        crate::texts::assert_complete::<super::LaneWord>();
-        crate::texts::assert_complete::<super::Check>();
+    fn both_languages_are_complete() {
+        crate::texts::assert_complete::<super::BookPageText>();
+        crate::texts::assert_complete::<super::BookThemeText>();
+        crate::texts::assert_complete::<super::LaneLabel>();
+        crate::texts::assert_complete::<super::TranslationCheckText>();
     }
 }

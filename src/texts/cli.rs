@@ -1,8 +1,11 @@
 //! Command-line texts: help, usage errors and status messages.
 
+#[doc(hidden)]
+pub use crate::aliases::cli::*;
+
 crate::texts! {
     /// Headings and one-line descriptions of the help pages.
-    pub enum Help {
+    pub enum HelpText {
         About {
             tr: "Prova: bir Kubernetes kümesinin provası, tek bir sanal saatte.\n\
                  Arızaları oynatır, kayıpları sayar, nedenini söyler; aynı tohum her yerde aynı koşuyu verir.",
@@ -174,8 +177,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What the API servers have written down.
-    pub enum Trail {
+    /// Messages for the audit log listing.
+    pub enum AuditLogText {
         Title { tr: "{at} anına dek denetim kaydı: {count} satır", en: "audit trail until {at}: {count} line(s)" },
         Nothing { tr: "böyle bir satır yok", en: "no such line" },
         NoPolicy {
@@ -186,8 +189,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What stands in etcd.
-    pub enum Keys {
+    /// Messages for the etcd key listing.
+    pub enum EtcdKeysText {
         Title {
             tr: "etcd, {at} anında, {key} altında: {count} anahtar",
             en: "etcd at {at}, below {key}: {count} key(s)",
@@ -205,8 +208,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Why the operating system refuses something.
-    pub enum Refusal {
+    /// Descriptions of operating system errors.
+    pub enum IoErrorText {
         NotFound { tr: "böyle bir dosya ya da klasör yok", en: "there is no such file or folder" },
         Denied { tr: "izniniz yok", en: "permission is denied" },
         There { tr: "bu adda bir dosya zaten var", en: "the file already exists" },
@@ -224,8 +227,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What is said on stderr.
-    pub enum Talk {
+    /// Error and status messages printed to stderr.
+    pub enum CliMessage {
         Error { tr: "hata", en: "error" },
         SeeHelp { tr: "yardım için: prova {command}--help", en: "for help: prova {command}--help" },
         DidYouMean { tr: "bunu mu demek istediniz: {names}", en: "did you mean: {names}" },
@@ -337,8 +340,8 @@ crate::texts! {
         Took { tr: "{virtual} sanal süre, {real} gerçek sürede oynatıldı", en: "{virtual} of virtual time in {real}" },
         Loading { tr: "dosyalar yükleniyor", en: "loading files" },
         Starting { tr: "küme hazırlanıyor", en: "preparing the cluster" },
-        Playing { tr: "oynatılıyor", en: "running" },
-        PlayedUntil { tr: "sanal saat: {now} / {end}", en: "virtual time: {now} of {end}" },
+        Running { tr: "oynatılıyor", en: "running" },
+        RunProgress { tr: "sanal saat: {now} / {end}", en: "virtual time: {now} of {end}" },
         Progress {
             tr: "{pos}/{len} tohum [{bar:30}] kalan {eta} · bozulan {msg}",
             en: "{pos}/{len} seeds [{bar:30}] {eta} left · failed {msg}",
@@ -353,7 +356,7 @@ mod tests {
 
     #[test]
     fn both_languages_are_complete() {
-        assert_complete::<Help>();
-        assert_complete::<Talk>();
+        assert_complete::<HelpText>();
+        assert_complete::<CliMessage>();
     }
 }

@@ -1,22 +1,21 @@
 //! Texts of the book's live figures: their labels, their buttons and their errors.
 //!
-//! Names stand in holes and are never inflected; the suffix hangs on the noun behind them.
+//! Names are placeholders and are never inflected; Turkish suffixes attach to the following noun.
 
 crate::texts! {
-    /// What stands in a figure.
     pub enum FigureLabel {
         ControlPlane { tr: "kontrol düzlemi", en: "control plane" },
         ControlNode { tr: "{name}: kontrol düzlemi düğümü", en: "{name}: control plane node" },
         Worker { tr: "işçi düğüm", en: "worker node" },
         Also { tr: "burada da var: {names}", en: "also here: {names}" },
         Cluster { tr: "küme", en: "cluster" },
-        Places { tr: "düğüm seçer", en: "picks nodes" },
-        Repairs { tr: "mutabakat sağlar", en: "reconcile state" },
-        Stores { tr: "kaydı tutar", en: "keeps state" },
-        Hub { tr: "herkes yalnızca onunla konuşur", en: "every component talks only to it" },
+        SchedulerRole { tr: "düğüm seçer", en: "picks nodes" },
+        ControllerRole { tr: "mutabakat sağlar", en: "reconcile state" },
+        EtcdRole { tr: "kaydı tutar", en: "keeps state" },
+        ApiServerRole { tr: "herkes yalnızca onunla konuşur", en: "every component talks only to it" },
         Runs { tr: "çalışıyor", en: "running" },
         Stopped { tr: "durdu", en: "stopped" },
-        Unplaced { tr: "düğümü olmayan podlar", en: "pods without a node" },
+        Unscheduled { tr: "düğümü olmayan podlar", en: "pods without a node" },
         Starting { tr: "başlıyor", en: "starting" },
         Reserved { tr: "ayrılmış CPU", en: "CPU requests" },
         Refused { tr: "yanıt yok", en: "no answer" },
@@ -40,7 +39,6 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The controls of a figure.
     pub enum FigureControl {
         Kill { tr: "{name} makinesini öldür", en: "Kill {name}" },
         Revive { tr: "{name} makinesini aç", en: "Power {name} on" },
@@ -68,7 +66,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What is wrong with a figure, or with a request for one.
+    /// Errors in a figure's definition or request.
     pub enum FigureError {
         Request { tr: "şekil isteği okunamadı: {why}", en: "the request for a figure is malformed: {why}" },
         NoScenario { tr: "{name} diye bir senaryo yok", en: "there is no scenario {name}" },
@@ -83,9 +81,9 @@ crate::texts! {
         TooLong { tr: "bu koşu bir şekil için çok uzun; baştan başlayın", en: "this run is too long for a figure; reset it" },
         Step { tr: "bir şekilde `{name}` adımı kullanılamaz", en: "a figure cannot use the step `{name}`" },
         NoButton { tr: "şekilde `{name}` diye bir düğme yok; olanlar: {all}", en: "the figure has no button `{name}`; it has: {all}" },
-        NoBreak { tr: "şeklin en az bir düğmesi (`buttons`) olmalı", en: "a figure needs at least one button (`buttons`)" },
+        NoButtons { tr: "şeklin en az bir düğmesi (`buttons`) olmalı", en: "a figure needs at least one button (`buttons`)" },
         Frames { tr: "`frames` dört an içermeli; biri de `still` olmalı", en: "`frames` must hold four times, and `still` must be one of them" },
         Unknown { tr: "{name} şekli book/stages içinde yok", en: "book/stages has no figure {name}" },
-        Twice { tr: "{name} şekli iki kez var", en: "there are two figures {name}" },
+        Duplicate { tr: "{name} şekli iki kez var", en: "there are two figures {name}" },
     }
 }

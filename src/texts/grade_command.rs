@@ -3,7 +3,7 @@
 crate::texts! {
     /// The help, the table and the errors of `prova grade`.
     #[non_exhaustive]
-    pub enum Grading {
+    pub enum GradeCommandText {
         About {
             tr: "bir klasördeki bütün öğrencileri notlandırıp tek tabloda gösterir",
             en: "Grade every student in a folder into one table",
@@ -51,6 +51,6 @@ mod tests {
 
     #[test]
     fn both_languages_are_complete() {
-        assert_complete::<Grading>();
+        assert_complete::<GradeCommandText>();
     }
 }

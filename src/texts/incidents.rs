@@ -1,9 +1,9 @@
 //! Texts of incidents, and of kubectl in an exercise.
 
 crate::texts! {
-    /// What a learner reads while repairing a cluster with kubectl.
-    pub enum Incidents {
-        Words { tr: "alıştırmanın kümesinde çalışacak kubectl komutu; bir vakada `sleep 30` da olur", en: "a kubectl command for the exercise's cluster; in an incident also `sleep 30`" },
+    /// Messages shown while the learner repairs a cluster with kubectl.
+    pub enum IncidentText {
+        CommandHelp { tr: "alıştırmanın kümesinde çalışacak kubectl komutu; bir vakada `sleep 30` da olur", en: "a kubectl command for the exercise's cluster; in an incident also `sleep 30`" },
         ServeHelp { tr: "vakanın kümesini gerçek kubectl'e açar", en: "Serve the incident's cluster to a real kubectl" },
         FromShell {
             tr: "Kümeye bakın ve onarın: prova learn {shell_id} -- get pods\nBitince denetleyin: prova learn {shell_id} --once",
@@ -25,14 +25,14 @@ crate::texts! {
         Untried { tr: "Önce görevi okuyun; bu, henüz değiştirmediğiniz dosyanın koşusu.", en: "Read the task first; this is the run of your unchanged file." },
         Bar { tr: "kubectl", en: "kubectl" },
         Checking { tr: "Küme bir süre kendi hâline bırakılıp sınanıyor…", en: "The cluster is left alone for a while, then tested…" },
-        Sealed {
+        ViewsLocked {
             tr: "Nedeni kubectl ile bulun. Görünümler {rung}. ipucuyla açılır.",
             en: "Find the cause with kubectl. The views open with hint {rung}.",
         },
         OnlyKubectl { tr: "Bir vakada küme yalnızca kubectl ile değiştirilir.", en: "In an incident, only kubectl changes the cluster." },
         NoIncident { tr: "{id} bir vaka değil; --serve yalnızca vakalarda kullanılır", en: "{id} is not an incident; --serve is for incidents only" },
         NoCluster { tr: "{id} bir soru alıştırması; kümesine panodan bakın", en: "{id} consists of questions; look at its cluster in the dashboard" },
-        LookWithKubectl { tr: "koşunun sonuna bakmak için: prova learn {shell_id} -- get pods", en: "to inspect the end of the run: prova learn {shell_id} -- get pods" },
+        InspectHint { tr: "koşunun sonuna bakmak için: prova learn {shell_id} -- get pods", en: "to inspect the end of the run: prova learn {shell_id} -- get pods" },
         ToRead { tr: "okumanız için: {files}", en: "for you to read: {files}" },
         WhichFile { tr: "Hangi dosya?", en: "Which file?" },
         OtherWindow {

@@ -1,8 +1,11 @@
 //! Texts of the line mode of `prova learn`, and of its `--repair`.
 
+#[doc(hidden)]
+pub use crate::aliases::learn_line_mode::*;
+
 crate::texts! {
-    /// What can be typed in the line mode, and what came of a repair.
-    pub enum Learn {
+    /// The commands of line mode and the results of `--repair`.
+    pub enum LineModeText {
         HintWord { tr: "ipucu", en: "hint" },
         HintHelp { tr: "bir ipucu daha", en: "one hint more" },
         TaskWord { tr: "görev", en: "task" },
@@ -41,6 +44,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn every_text_has_both_languages() {
-        crate::texts::assert_complete::<super::Learn>();
+        crate::texts::assert_complete::<super::LineModeText>();
     }
 }

@@ -3,7 +3,7 @@
 crate::texts! {
     /// Help and messages of these commands.
     #[non_exhaustive]
-    pub enum Commands {
+    pub enum MinorCommandText {
         Help { tr: "Genel yardımı ya da bir komutun yardımını gösterir", en: "Print help for Prova or for a command" },
         HelpTopic { tr: "yardımı gösterilecek komut", en: "Command to describe" },
         Version { tr: "Sürümü gösterir", en: "Print the version" },
@@ -51,6 +51,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn both_languages_are_complete() {
-        crate::texts::assert_complete::<super::Commands>();
+        crate::texts::assert_complete::<super::MinorCommandText>();
     }
 }

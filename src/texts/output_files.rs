@@ -1,9 +1,9 @@
 //! Messages about the files and the results that the program writes.
 
 crate::texts! {
-    /// What is said when output is refused, fails, or is kept under another name.
+    /// Messages for output that is rejected, fails or is saved under another name.
     #[non_exhaustive]
-    pub enum Output {
+    pub enum OutputFileText {
         ResultsUnwritten {
             tr: "sonuçlar standart çıktıya yazılamadı: {reason}",
             en: "the results cannot be written to standard output: {reason}",
@@ -32,7 +32,7 @@ crate::texts! {
             tr: "Daha önceki bir oturum {file} dosyasında duruyor; senaryo yapmak için: prova new --from {shell_file} onceki.ron",
             en: "An earlier session is kept in {file}; to make it a scenario: prova new --from {shell_file} earlier.ron",
         },
-        SessionUnkept {
+        SessionNotSaved {
             tr: "oturum saklanamadı: {why}",
             en: "the session is not kept: {why}",
         },

@@ -3,7 +3,7 @@
 crate::texts! {
     /// Help and messages of these commands.
     #[non_exhaustive]
-    pub enum Serve {
+    pub enum ServeCommandText {
         About {
             tr: "Benzetilen kümeyi kubectl, Helm ve diğer istemcilere sunar",
             en: "Serve a simulated cluster to kubectl, Helm and other clients",
@@ -83,7 +83,7 @@ crate::texts! {
             tr: "Yerleşik kubectl'i bir koşunun istenen anında çalıştırır",
             en: "Run the built-in kubectl at any moment of a run",
         },
-        KubectlWords { tr: "kubectl'in argümanları; -- işaretinden sonra yazılır", en: "Arguments of kubectl, after --" },
+        KubectlArgs { tr: "kubectl'in argümanları; -- işaretinden sonra yazılır", en: "Arguments of kubectl, after --" },
         KubectlLimit { tr: "komutun bekleyebileceği en uzun sanal süre; varsayılan: 15m", en: "Longest virtual time that the command may wait; default: 15m" },
         KubectlUsage {
             tr: "kubectl'in argümanları -- işaretinden sonra yazılır: prova kubectl first-pod -- get pods",
@@ -100,6 +100,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn both_languages_are_complete() {
-        crate::texts::assert_complete::<super::Serve>();
+        crate::texts::assert_complete::<super::ServeCommandText>();
     }
 }

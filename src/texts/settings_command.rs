@@ -3,7 +3,7 @@
 crate::texts! {
     /// The help and the headings of `prova settings`.
     #[non_exhaustive]
-    pub enum Listing {
+    pub enum SettingsCommandText {
         About {
             tr: "benzetilen ayarları öntanımlı değerleri ve kaynaklarıyla listeler",
             en: "List the simulated settings with their defaults and sources",
@@ -33,6 +33,6 @@ mod tests {
 
     #[test]
     fn both_languages_are_complete() {
-        assert_complete::<Listing>();
+        assert_complete::<SettingsCommandText>();
     }
 }

@@ -2,7 +2,7 @@
 
 crate::texts! {
     /// Splitting a job into shards, and merging them.
-    pub enum Shards {
+    pub enum ShardText {
         ShardHelp {
             tr: "Tohumların yalnızca bu parçasını oynatır, sonucu --out klasörüne yazar; 0/64 ile 64/64 aynıdır",
             en: "Run only this shard of the seeds and write it to --out; 0/64 is the same as 64/64",
@@ -81,6 +81,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn both_languages_are_complete() {
-        crate::texts::assert_complete::<super::Shards>();
+        crate::texts::assert_complete::<super::ShardText>();
     }
 }

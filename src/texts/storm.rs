@@ -1,8 +1,8 @@
-//! The texts of `prova storm`. Those of a rare situation stand beside the code that recognizes it.
+//! The texts of `prova storm`. Those of rare situations are defined next to their detectors.
 
 crate::texts! {
     /// The help, the errors and the report.
-    pub enum Storms {
+    pub enum StormText {
         About {
             tr: "rastgele kümelerde rastgele arızalar dener; bulduğu ihlali küçültüp senaryo olarak yazar",
             en: "Inject random faults into random clusters; shrink a violation and write it as a scenario",
@@ -86,15 +86,15 @@ crate::texts! {
             tr: "küçültüldü: adım {before} → {after}, arıza {faults_before} → {faults_after}",
             en: "shrunk: steps {before} → {after}, faults {faults_before} → {faults_after}",
         },
-        Seen { tr: "{at} anında: {seen}", en: "at {at}: {seen}" },
+        Observed { tr: "{at} anında: {seen}", en: "at {at}: {seen}" },
         Repeat { tr: "yinelemek için: {command}", en: "to repeat it: {command}" },
-        Look { tr: "o ana bakmak için: {command}", en: "to see that moment: {command}" },
+        InspectHint { tr: "o ana bakmak için: {command}", en: "to see that moment: {command}" },
     }
 }
 
 crate::texts! {
-    /// What a written scenario says.
-    pub enum Written {
+    /// Titles and comments of a generated scenario file.
+    pub enum StormScenarioText {
         Header {
             tr: "`{command}` buldu ve küçülttü (adım: {before} → {after}).",
             en: "Found and shrunk by `{command}` (steps: {before} → {after}).",
@@ -118,7 +118,7 @@ crate::texts! {
 mod tests {
     #[test]
     fn both_languages_are_complete() {
-        crate::texts::assert_complete::<super::Storms>();
-        crate::texts::assert_complete::<super::Written>();
+        crate::texts::assert_complete::<super::StormText>();
+        crate::texts::assert_complete::<super::StormScenarioText>();
     }
 }

@@ -3,7 +3,7 @@
 crate::texts! {
     /// Which seed panicked, and how to repeat it.
     #[non_exhaustive]
-    pub enum Panics {
+    pub enum SweepPanicText {
         InSeed {
             tr: "hata {seed} numaralı tohumda oluştu; yinelemek için:\n  {command}",
             en: "it happened with seed {seed}; to repeat it:\n  {command}",
@@ -19,6 +19,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn both_languages_are_complete() {
-        crate::texts::assert_complete::<super::Panics>();
+        crate::texts::assert_complete::<super::SweepPanicText>();
     }
 }

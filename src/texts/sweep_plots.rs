@@ -2,7 +2,7 @@
 
 crate::texts! {
     /// Comparing settings, and drawing distributions.
-    pub enum Plots {
+    pub enum SweepPlotText {
         VaryHelp {
             tr: "Bütün tohumları bu ayarla ayrı bir seri olarak oynatır; karşılaştırmak için yineleyin",
             en: "Run all seeds with this setting, as a series of its own; repeat it to compare",
@@ -41,6 +41,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn both_languages_are_complete() {
-        crate::texts::assert_complete::<super::Plots>();
+        crate::texts::assert_complete::<super::SweepPlotText>();
     }
 }

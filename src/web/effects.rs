@@ -8,8 +8,8 @@ use prova_run::scenario::insert_source_entry::rebase_paths;
 use prova_run::scenario::load::is_manifest;
 use prova_run::scenario::text_encoding::decode;
 use prova_texts::Key as _;
-use prova_texts::dashboard::exercise_panel::Task;
-use prova_texts::dashboard::kubectl::Kubectl;
+use prova_texts::dashboard::exercise_panel::ExercisePanelText;
+use prova_texts::dashboard::kubectl::KubectlPromptText;
 
 use crate::host::Host;
 use crate::moments::self_contained;
@@ -51,7 +51,10 @@ impl Host {
                 let text = self.store.text(&file).unwrap_or_default();
                 match hosting::with_answer(&self.app, text, (&name, &value)) {
                     Some(text) => self.write(&file, &text),
-                    None => self.app.tell(Role::Bad, self.app.words().text(Task::AnswerUnwritable)),
+                    None => self.app.tell(
+                        Role::Bad,
+                        self.app.words().text(ExercisePanelText::AnswerUnwritable),
+                    ),
                 }
             }
             Effect::Write { file, text } => self.write(&file, &text),
@@ -59,7 +62,7 @@ impl Host {
             Effect::Apply(words) => self.apply(&words),
             Effect::Save { name, .. } => self.download_as(file_name(&name)),
             Effect::ReadManifests(name) if name == "-" => {
-                self.app.provide(Err(Kubectl::NoStdin.text(lang).to_owned()));
+                self.app.provide(Err(KubectlPromptText::NoStdin.text(lang).to_owned()));
             }
             Effect::ReadManifests(name) => self.app.provide(self.manifests(&name)),
             Effect::ReadFile(name) => {

@@ -10,7 +10,7 @@ use prova_dashboard::app::{App, GradingUpdate};
 use prova_dashboard::hosting;
 use prova_dashboard::page_model::Role;
 use prova_texts::Key as _;
-use prova_texts::dashboard::exercise_panel::Task;
+use prova_texts::dashboard::exercise_panel::ExercisePanelText;
 use serde_json::{Value, json};
 
 use crate::store::Store;
@@ -55,7 +55,7 @@ impl Grader {
         let args = [("file", exercise.desk_file()), ("old", old.unwrap_or_else(|| "-".to_owned()))];
         self.is_uncounted = false;
         self.restart(app, store, false);
-        app.tell(Role::Mark, Task::WasReset.fill(app.look().lang, &args));
+        app.tell(Role::Mark, ExercisePanelText::WasReset.fill(app.look().lang, &args));
     }
 
     /// Grades anew if the file belongs to the open exercise; `is_saved` counts it as an attempt.

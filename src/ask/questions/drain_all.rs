@@ -15,7 +15,9 @@ use crate::ask::trial::{AskTrial, TICK};
 use crate::ask::{format_duration, format_names, localize};
 use crate::kernel::{OrderedMap, Span};
 use crate::texts::Lang;
-use crate::texts::ask::{Asking, Assuming, Command, Noting, Summing};
+use crate::texts::ask::{
+    AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText,
+};
 
 use super::QuestionSpec;
 use super::drains::{self, StuckDrain};
@@ -23,7 +25,7 @@ use super::drains::{self, StuckDrain};
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "drain-all",
     arguments: &[],
-    about: Asking::DrainAll,
+    about: AskQuestionText::DrainAll,
     options: &["selector", "in-place", "force"],
     failure_is_risk: true,
     ask,
@@ -92,10 +94,12 @@ fn plan_upgrade(
     let selector = selector.map(ToString::to_string);
     if nodes.is_empty() {
         return Err(match selector {
-            Some(selector) => {
-                AskError::Usage(localize!(study.lang, Command::NoneSelected, selector = selector))
-            }
-            None => AskError::NotApplicable(localize!(study.lang, Command::NoReadyNodes)),
+            Some(selector) => AskError::Usage(localize!(
+                study.lang,
+                AskCommandText::NoneSelected,
+                selector = selector
+            )),
+            None => AskError::NotApplicable(localize!(study.lang, AskCommandText::NoReadyNodes)),
         });
     }
     // Nodes whose names differ only in a trailing number form a pool.
@@ -133,20 +137,24 @@ impl Upgrade {
                         let budget = budget.metadata.key();
                         localize!(
                             lang,
-                            Summing::StuckOnBudget,
+                            AnswerSummaryText::StuckOnBudget,
                             node = node,
                             number = number,
                             all = total,
                             budget = budget
                         )
                     }
-                    None => {
-                        localize!(lang, Summing::Stuck, node = node, number = number, all = total)
-                    }
+                    None => localize!(
+                        lang,
+                        AnswerSummaryText::Stuck,
+                        node = node,
+                        number = number,
+                        all = total
+                    ),
                 };
             }
         };
-        let mut parts = vec![localize!(lang, Summing::Drained, time = elapsed)];
+        let mut parts = vec![localize!(lang, AnswerSummaryText::Drained, time = elapsed)];
         let is_short = |workload: &&SurveyedWorkload| {
             must_recover(trial, workload)
                 && trial.watch.serving_count(&workload.owner)
@@ -158,7 +166,11 @@ impl Upgrade {
         let degraded: Vec<String> =
             degraded.map(|row| format!("{} {}/{}", row.object, row.ready, row.desired)).collect();
         if !degraded.is_empty() {
-            parts.push(localize!(lang, Summing::ButLacking, names = format_names(degraded, lang)));
+            parts.push(localize!(
+                lang,
+                AnswerSummaryText::ReplicasMissing,
+                names = format_names(degraded, lang)
+            ));
         }
         parts.extend(drains::describe_interruptions(outcome, lang));
         parts.join(" ")
@@ -169,11 +181,16 @@ impl Experiment for Upgrade {
     fn title(&self, lang: Lang) -> String {
         let count = self.nodes.len();
         match (self.downtime, &self.selector) {
-            (Some(_), _) => localize!(lang, Asking::InPlaceTitle, count = count),
+            (Some(_), _) => localize!(lang, AskQuestionText::InPlaceTitle, count = count),
             (None, Some(selector)) => {
-                localize!(lang, Asking::DrainSelectedTitle, count = count, selector = selector)
+                localize!(
+                    lang,
+                    AskQuestionText::DrainSelectedTitle,
+                    count = count,
+                    selector = selector
+                )
             }
-            (None, None) => localize!(lang, Asking::DrainTitle, count = count),
+            (None, None) => localize!(lang, AskQuestionText::DrainTitle, count = count),
         }
     }
 
@@ -220,7 +237,7 @@ impl Experiment for Upgrade {
         outcome.measure =
             stuck.is_none().then(|| (OutcomeMetric::DurationSeconds, elapsed.as_secs()));
         if self.downtime.is_none() && self.selector.is_none() {
-            outcome.notes.push(localize!(lang, Noting::NoNodeLeft));
+            outcome.notes.push(localize!(lang, AnswerNoteText::NoNodeLeft));
         }
         Ok(outcome)
     }
@@ -230,13 +247,18 @@ impl Experiment for Upgrade {
         let name = self.nodes.first().map_or("", |node| node.metadata.name.as_str());
         let afterwards = match self.downtime {
             Some(downtime) => AnswerAssumption::new(
-                localize!(lang, Assuming::ComesBack, time = format_duration(downtime, lang)),
+                localize!(lang, AssumptionText::ComesBack, time = format_duration(downtime, lang)),
                 "--node-time",
             ),
-            None => AnswerAssumption::new(localize!(lang, Assuming::StaysCordoned), "--in-place"),
+            None => {
+                AnswerAssumption::new(localize!(lang, AssumptionText::StaysCordoned), "--in-place")
+            }
         };
         let mut assumptions = vec![
-            AnswerAssumption::new(localize!(lang, Assuming::DrainOrder, name = name), "--selector"),
+            AnswerAssumption::new(
+                localize!(lang, AssumptionText::DrainOrder, name = name),
+                "--selector",
+            ),
             afterwards,
         ];
         assumptions.extend(drains::assumptions(study));

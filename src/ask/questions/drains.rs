@@ -18,7 +18,7 @@ use crate::kernel::SimTime;
 use crate::narration::shorten_messages::truncate_lines;
 use crate::observe::CommittedState;
 use crate::texts::Lang;
-use crate::texts::ask::{Assuming, Finding, Noting, Summing};
+use crate::texts::ask::{AnswerNoteText, AnswerSummaryText, AssumptionText, ProblemText};
 
 /// A drain that failed or has not finished.
 #[derive(Clone, Debug)]
@@ -105,7 +105,7 @@ pub(super) fn evaluate_drains(
             trial.expectation(
                 "eventually",
                 condition,
-                &localize!(lang, Noting::Drained, node = node),
+                &localize!(lang, AnswerNoteText::Drained, node = node),
             ),
         )
     };
@@ -187,7 +187,7 @@ fn explain_stuck_drain(
         let reason =
             error.split_once("due to error: ").map_or(error.as_str(), |(_, reason)| reason);
         let reason = reason.replacen("cannot delete cannot delete", "cannot delete", 1);
-        return (localize!(lang, Finding::DrainFails), truncate_lines(&reason));
+        return (localize!(lang, ProblemText::DrainFails), truncate_lines(&reason));
     }
     let mut explanation = None;
     for (budget, workload) in blocking_budgets(trial, &stuck.node) {
@@ -214,22 +214,23 @@ fn explain_stuck_drain(
         let (healthy, needed) = (status.current_healthy, status.desired_healthy);
         let numbers = localize!(
             lang,
-            Finding::BudgetNumbers,
+            ProblemText::BudgetNumbers,
             healthy = healthy,
             all = status.expected_pods,
             needed = needed
         );
         let cause = match shortage {
             Some(shortage) => format!("{numbers}; {}: {}", workload.name(), shortage.text),
-            None => format!("{numbers}; {}", localize!(lang, Finding::BudgetNeverAllows)),
+            None => format!("{numbers}; {}", localize!(lang, ProblemText::BudgetNeverAllows)),
         };
-        explanation.get_or_insert((localize!(lang, Finding::BudgetRefuses, budget = key), cause));
+        explanation
+            .get_or_insert((localize!(lang, ProblemText::BudgetRefuses, budget = key), cause));
     }
     explanation.unwrap_or_else(|| {
         let pods = evictable_pods(&stuck.node, model).into_iter().map(|pod| pod.metadata.key());
         (
-            localize!(lang, Finding::DrainHangs),
-            localize!(lang, Finding::PodsStay, pods = format_names(pods, lang)),
+            localize!(lang, ProblemText::DrainHangs),
+            localize!(lang, ProblemText::PodsStay, pods = format_names(pods, lang)),
         )
     })
 }
@@ -238,16 +239,18 @@ fn explain_stuck_drain(
 pub(super) fn describe_interruptions(outcome: &ExperimentOutcome, lang: Lang) -> Option<String> {
     let names = outcome.objects_in_states(&[WorkloadImpact::Interrupted]);
     let (count, names) = (names.len(), format_names(&names, lang));
-    (count > 0).then(|| localize!(lang, Summing::OnTheWay, count = count, names = names))
+    (count > 0)
+        .then(|| localize!(lang, AnswerSummaryText::TemporarilyDown, count = count, names = names))
 }
 
 /// The assumptions that all drains share.
 pub(super) fn assumptions(study: &Study) -> Vec<AnswerAssumption> {
-    let text = if study.options.force { Assuming::DrainForced } else { Assuming::DrainFlags };
+    let text =
+        if study.options.force { AssumptionText::DrainForced } else { AssumptionText::DrainFlags };
     let mut assumptions = vec![AnswerAssumption::new(localize!(study.lang, text), "--force")];
     if study.count(Kind::PodDisruptionBudget) == 0 {
         assumptions
-            .push(AnswerAssumption::new(localize!(study.lang, Assuming::NoBudgets), "--how"));
+            .push(AnswerAssumption::new(localize!(study.lang, AssumptionText::NoBudgets), "--how"));
     }
     assumptions
 }

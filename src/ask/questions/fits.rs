@@ -21,7 +21,9 @@ use crate::lab::{VerdictStatus, each};
 use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::plan::APPLY_AT;
 use crate::texts::Lang;
-use crate::texts::ask::{Asking, Assuming, Finding, Noting, Summing};
+use crate::texts::ask::{
+    AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
+};
 
 use super::QuestionSpec;
 use super::rollout::min_ready_duration;
@@ -29,7 +31,7 @@ use super::rollout::min_ready_duration;
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "fits",
     arguments: &["DOSYA"],
-    about: Asking::Fits,
+    about: AskQuestionText::Fits,
     options: &[],
     failure_is_risk: true,
     ask,
@@ -188,7 +190,7 @@ impl FitExperiment {
             parts.push(format!("not({})", answer(CREATE_JOB, true)));
         }
         let accepted = format!("all([{}])", parts.join(", "));
-        let note = localize!(lang, Noting::Accepted, object = self.name);
+        let note = localize!(lang, AnswerNoteText::Accepted, object = self.name);
         let mut expectations =
             vec![(CheckSubject::Command, trial.expectation("settles", &accepted, &note))];
         for workload in workloads {
@@ -208,7 +210,7 @@ impl FitExperiment {
             } else {
                 with_pending_pods_check(trial, workload, format!("ready({owner})"))
             };
-            let note = localize!(lang, Noting::IsPlaced, object = workload.name());
+            let note = localize!(lang, AnswerNoteText::IsPlaced, object = workload.name());
             expectations.push((
                 CheckSubject::Workload(workload.owner.clone()),
                 trial.expectation("settles", &condition, &note),
@@ -222,7 +224,7 @@ impl FitExperiment {
                 trial.expectation(
                     "settles",
                     &condition,
-                    &localize!(lang, Noting::IsPlaced, object = key),
+                    &localize!(lang, AnswerNoteText::IsPlaced, object = key),
                 ),
             ));
         }
@@ -246,7 +248,7 @@ impl FitExperiment {
             outcome.record_failure(
                 trial,
                 (trial.start, self.name.clone()),
-                localize!(lang, Finding::ApplyRefused),
+                localize!(lang, ProblemText::ApplyRefused),
                 truncate_lines(line),
             );
             let named = self.objects.iter().find(|object| {
@@ -275,9 +277,9 @@ impl FitExperiment {
             let placed = pods.iter().filter(|pod| !pod.spec.node_name.is_empty()).count();
             if !outcome.has_failed_workload(workload) {
                 let text = match placed {
-                    0 if workload.class == WorkloadClass::Batch => Finding::HasRun,
-                    0 => Finding::NoPods,
-                    _ => Finding::RunsOn,
+                    0 if workload.class == WorkloadClass::Batch => ProblemText::HasRun,
+                    0 => ProblemText::NoPods,
+                    _ => ProblemText::RunsOn,
                 };
                 let text = localize!(lang, text, count = placed, nodes = format_names(nodes, lang));
                 outcome.rows.push(workload_row(trial, workload, WorkloadImpact::Placed, text));
@@ -290,8 +292,8 @@ impl FitExperiment {
             );
             let desired = desired.unwrap_or(pods.len().max(1));
             let text = match placed < desired {
-                true => localize!(lang, Finding::PlacedOf, placed = placed, wanted = desired),
-                false => localize!(lang, Finding::RolloutStops),
+                true => localize!(lang, ProblemText::PlacedOf, placed = placed, wanted = desired),
+                false => localize!(lang, ProblemText::RolloutStops),
             };
             outcome.rows.push(workload_row(
                 trial,
@@ -332,7 +334,7 @@ fn preemption_rows(trial: &AskTrial, lang: Lang) -> impl Iterator<Item = Workloa
     let affected = trial.watch.records().filter(|(_, record)| !record.preempted.is_empty());
     affected.map(move |(owner, record)| {
         let (count, pods) = (record.preempted.len(), format_names(&record.preempted, lang));
-        let text = localize!(lang, Finding::Preempted, count = count, pods = pods);
+        let text = localize!(lang, ProblemText::Preempted, count = count, pods = pods);
         workload_row(
             trial,
             &SurveyedWorkload::new(owner.clone(), WorkloadClass::Replicated),
@@ -393,22 +395,22 @@ fn measure_headroom(
         .map(|shortage| shortage.text);
     Ok(Some(match reason {
         _ if count >= HEADROOM_LIMITS.1 => {
-            localize!(lang, Noting::AtLeastMore, object = workload.name(), count = count)
+            localize!(lang, AnswerNoteText::AtLeastMore, object = workload.name(), count = count)
         }
         Some(reason) => localize!(
             lang,
-            Noting::MoreUntil,
+            AnswerNoteText::MoreUntil,
             object = workload.name(),
             count = count,
             why = reason
         ),
-        None => localize!(lang, Noting::More, object = workload.name(), count = count),
+        None => localize!(lang, AnswerNoteText::More, object = workload.name(), count = count),
     }))
 }
 
 impl Experiment for FitExperiment {
     fn title(&self, lang: Lang) -> String {
-        localize!(lang, Asking::FitsTitle, file = self.name)
+        localize!(lang, AskQuestionText::FitsTitle, file = self.name)
     }
 
     fn args(&self) -> Vec<String> {
@@ -444,21 +446,25 @@ impl Experiment for FitExperiment {
         let (affected, victims) =
             (affected.collect::<Vec<_>>(), outcome.objects_in_states(&[WorkloadImpact::Preempted]));
         let mut summary = if !errors.is_empty() {
-            localize!(lang, Summing::Refused)
+            localize!(lang, AnswerSummaryText::Refused)
         } else if !failed.is_empty() {
-            localize!(lang, Summing::NotPlaced, names = format_names(&failed, lang))
+            localize!(lang, AnswerSummaryText::NotPlaced, names = format_names(&failed, lang))
         } else if !affected.is_empty() {
-            localize!(lang, Summing::Displaces, names = format_names(&affected, lang))
+            localize!(lang, AnswerSummaryText::Displaces, names = format_names(&affected, lang))
         } else {
             localize!(
                 lang,
-                if workloads.is_empty() { Summing::NoWorkloads } else { Summing::Placed }
+                if workloads.is_empty() {
+                    AnswerSummaryText::NoWorkloads
+                } else {
+                    AnswerSummaryText::Placed
+                }
             )
         };
         if !victims.is_empty() {
             summary = format!(
                 "{summary} {}",
-                localize!(lang, Summing::Preempts, names = format_names(victims, lang))
+                localize!(lang, AnswerSummaryText::Preempts, names = format_names(victims, lang))
             );
         }
         outcome.summary = summary;
@@ -475,11 +481,11 @@ impl Experiment for FitExperiment {
 
     fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
         let names = format_names(self.stubs.iter().map(|(name, _)| name), study.lang);
-        let stubs =
-            (!names.is_empty()).then(|| localize!(study.lang, Assuming::StandIns, names = names));
+        let stubs = (!names.is_empty())
+            .then(|| localize!(study.lang, AssumptionText::Placeholders, names = names));
         stubs
             .into_iter()
-            .chain([localize!(study.lang, Assuming::NoWebhooks)])
+            .chain([localize!(study.lang, AssumptionText::NoWebhooks)])
             .map(AnswerAssumption::fixed)
             .collect()
     }

@@ -16,7 +16,7 @@ use crate::ask::survey::{
 use crate::ask::{format_names, localize};
 use crate::kernel::OrderedMap;
 use crate::lab::VerdictStatus;
-use crate::texts::ask::{Asking, Assuming, Command, Noting};
+use crate::texts::ask::{AnswerNoteText, AskCommandText, AskQuestionText, AssumptionText};
 
 use super::QuestionSpec;
 use super::losses::{NodeLoss, loses_all_pods};
@@ -24,7 +24,7 @@ use super::losses::{NodeLoss, loses_all_pods};
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "lose-node",
     arguments: &["[AD]"],
-    about: Asking::LoseNode,
+    about: AskQuestionText::LoseNode,
     options: &["classes"],
     failure_is_risk: true,
     ask,
@@ -63,7 +63,7 @@ fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskEr
     let Some(node) = study.nodes().find(|node| node.metadata.name == name.as_str()) else {
         let names = study.nodes().map(|node| node.metadata.name.to_string()).collect();
         return Err(study.unknown_name_error(
-            localize!(study.lang, Command::NoNode, name = name),
+            localize!(study.lang, AskCommandText::NoNode, name = name),
             name,
             names,
         ));
@@ -94,9 +94,9 @@ fn ask_for_all_nodes(study: &Study) -> Result<Vec<QuestionAnswer>, AskError> {
         pairs.iter_mut().take(DETAILED_ANSWERS).map(|(loss, answer)| (*loss, answer)).collect(),
     )?;
     let mut answers: Vec<QuestionAnswer> = pairs.into_iter().map(|(_, answer)| answer).collect();
-    let mut assumption = localize!(lang, Assuming::Classes, played = simulated, all = total);
+    let mut assumption = localize!(lang, AssumptionText::Classes, played = simulated, all = total);
     if skipped.iter().any(|(risk, _)| risk.sole_host_count == 0) {
-        assumption = format!("{assumption} {}", localize!(lang, Assuming::OtherClasses));
+        assumption = format!("{assumption} {}", localize!(lang, AssumptionText::OtherClasses));
     }
     for (index, answer) in answers.iter_mut().enumerate() {
         answer.is_brief =
@@ -111,12 +111,12 @@ fn ask_for_all_nodes(study: &Study) -> Result<Vec<QuestionAnswer>, AskError> {
     if let Some(first) = answers.first_mut().filter(|_| !critical.is_empty()) {
         first.outcome.notes.push(localize!(
             lang,
-            Noting::MoreDoomed,
+            AnswerNoteText::MoreCriticalNodes,
             names = format_names(critical, lang)
         ));
     }
     if answers.is_empty() {
-        return Err(AskError::NotApplicable(localize!(lang, Command::NoReadyNodes)));
+        return Err(AskError::NotApplicable(localize!(lang, AskCommandText::NoReadyNodes)));
     }
     Ok(answers)
 }

@@ -9,7 +9,7 @@ use crate::ask::localize;
 use crate::ask::study::{AskError, Study};
 use crate::ask::survey::zone_of;
 use crate::kernel::OrderedMap;
-use crate::texts::ask::{Asking, Command};
+use crate::texts::ask::{AskCommandText, AskQuestionText};
 
 use super::QuestionSpec;
 use super::losses::NodeLoss;
@@ -17,7 +17,7 @@ use super::losses::NodeLoss;
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "lose-zone",
     arguments: &["[AD]"],
-    about: Asking::LoseZone,
+    about: AskQuestionText::LoseZone,
     options: &[],
     failure_is_risk: true,
     ask,
@@ -29,14 +29,14 @@ fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskEr
         zones.entry(zone).or_default().push(node.clone());
     }
     if zones.is_empty() {
-        return Err(AskError::NotApplicable(localize!(study.lang, Command::NoZones)));
+        return Err(AskError::NotApplicable(localize!(study.lang, AskCommandText::NoZones)));
     }
     if let Some(name) = arguments.first() {
         let names = zones.keys().map(ToString::to_string).collect();
         zones.retain(|zone, _| zone.as_str() == name);
         if zones.is_empty() {
             return Err(study.unknown_name_error(
-                localize!(study.lang, Command::NoZone, name = name),
+                localize!(study.lang, AskCommandText::NoZone, name = name),
                 name,
                 names,
             ));

@@ -14,7 +14,9 @@ use crate::ask::{format_duration, format_names, localize, shortage};
 use crate::kernel::{OrderedSet, Span};
 use crate::lab::{VerdictStatus, control_plane_outage};
 use crate::texts::Lang;
-use crate::texts::ask::{Asking, Assuming, Finding, Noting, Summing};
+use crate::texts::ask::{
+    AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
+};
 
 /// The maximum time to observe the cluster. 10 s is added per node, the rate at which the node controller
 /// taints nodes.
@@ -85,12 +87,12 @@ impl NodeLoss {
                 };
                 format!("not({})", workload.combine_pod_predicates("all", is_on_node))
             } else {
-                let note = localize!(lang, Noting::KeepsServing, object = workload.name());
+                let note = localize!(lang, AnswerNoteText::KeepsServing, object = workload.name());
                 return trial.expectation("always", &workload.any_ready_predicate(), &note);
             };
             let note = quote(&localize!(
                 lang,
-                Noting::ServesElsewhere,
+                AnswerNoteText::ServesElsewhere,
                 object = workload.name(),
                 place = self.target_name()
             ));
@@ -114,12 +116,12 @@ impl NodeLoss {
             expect(
                 "eventually",
                 &format!("condition(of: {node}, kind: \"Ready\", is: Unknown)"),
-                Noting::Noticed,
+                AnswerNoteText::Noticed,
             );
         }
         if self.nodes.iter().any(|node| is_control_plane(node)) {
             let leaders = "all([leader(etcd), leader(scheduler), leader(controller_manager)])";
-            expect("settles", leaders, Noting::ControlPlaneWorks);
+            expect("settles", leaders, AnswerNoteText::ControlPlaneWorks);
         }
         expectations
     }
@@ -174,8 +176,11 @@ impl NodeLoss {
             trial.settle((QUIET_PERIOD, limit), &mut |_| false);
         }
         let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
-        let until_back =
-            if self.zone.is_some() { Finding::UntilZoneIsBack } else { Finding::UntilNodeIsBack };
+        let until_back = if self.zone.is_some() {
+            ProblemText::UntilZoneIsBack
+        } else {
+            ProblemText::UntilNodeIsBack
+        };
         outcome.add_affected_workloads(&trial, Some(until_back), lang);
         self.explain_failure(&trial, &lost, &mut outcome, lang);
         let mut serving = trial.survey.evaluated().flat_map(|workload| &workload.serving);
@@ -184,7 +189,7 @@ impl NodeLoss {
         {
             outcome.notes.push(localize!(
                 lang,
-                Noting::UntilNoticed,
+                AnswerNoteText::UntilNoticed,
                 time = format_duration(span, lang)
             ));
         }
@@ -224,15 +229,15 @@ impl NodeLoss {
                     workload.serving.iter().map(|pod| &pod.spec.node_name).collect();
                 let nodes = format_names(nodes, lang);
                 match workload.serving.len() {
-                    1 => localize!(lang, Finding::OnlyPod, nodes = nodes),
-                    count => localize!(lang, Finding::AllPods, count = count, nodes = nodes),
+                    1 => localize!(lang, ProblemText::OnlyPod, nodes = nodes),
+                    count => localize!(lang, ProblemText::AllPods, count = count, nodes = nodes),
                 }
             } else if record.preempted.is_empty() {
                 shortage.as_ref().map(|shortage| shortage.text.clone()).unwrap_or_default()
             } else {
                 localize!(
                     lang,
-                    Finding::PreemptedByLost,
+                    ProblemText::PreemptedByLost,
                     pods = format_names(&record.preempted, lang)
                 )
             };
@@ -243,7 +248,7 @@ impl NodeLoss {
             outcome.record_failure(
                 trial,
                 (at, workload.name()),
-                localize!(lang, Finding::NoReadyPod),
+                localize!(lang, ProblemText::NoReadyPod),
                 cause,
             );
         }
@@ -253,15 +258,16 @@ impl NodeLoss {
                 control_plane.count(),
                 self.nodes.iter().filter(|node| is_control_plane(node)).count(),
             );
-            let cause = localize!(lang, Finding::ControlPlaneLost, count = lost_count, all = total);
-            let object = localize!(lang, Finding::ControlPlane);
+            let cause =
+                localize!(lang, ProblemText::ControlPlaneLost, count = lost_count, all = total);
+            let object = localize!(lang, ProblemText::ControlPlane);
             outcome.record_failure(
                 trial,
                 (trial.start, object),
-                localize!(lang, Finding::Stops),
+                localize!(lang, ProblemText::Stops),
                 cause,
             );
-            outcome.notes.push(localize!(lang, Noting::NothingMoves));
+            outcome.notes.push(localize!(lang, AnswerNoteText::NothingMoves));
         } else {
             outcome.remedies = planner.into_changes(trial);
         }
@@ -272,12 +278,12 @@ impl Experiment for NodeLoss {
     fn title(&self, lang: Lang) -> String {
         let (name, count) = (self.target_name(), self.equivalents.len());
         match (&self.zone, count) {
-            (Some(_), _) => localize!(lang, Asking::LoseZoneTitle, name = name),
-            (None, 0) => localize!(lang, Asking::LoseNodeTitle, name = name),
+            (Some(_), _) => localize!(lang, AskQuestionText::LoseZoneTitle, name = name),
+            (None, 0) => localize!(lang, AskQuestionText::LoseNodeTitle, name = name),
             (None, _) => {
                 localize!(
                     lang,
-                    Asking::LoseClassTitle,
+                    AskQuestionText::LoseClassTitle,
                     name = name,
                     names = format_names(&self.equivalents, lang)
                 )
@@ -312,9 +318,10 @@ impl Experiment for NodeLoss {
     }
 
     fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
-        let mut texts = vec![Assuming::NodesStayAway];
+        let mut texts = vec![AssumptionText::NodesStayAway];
         texts.extend(
-            (!study.nodes().any(|node| is_control_plane(node))).then_some(Assuming::ManagedPlane),
+            (!study.nodes().any(|node| is_control_plane(node)))
+                .then_some(AssumptionText::ManagedPlane),
         );
         texts.into_iter().map(|text| AnswerAssumption::fixed(localize!(study.lang, text))).collect()
     }
@@ -327,15 +334,21 @@ fn summary(outcome: &ExperimentOutcome, lang: Lang) -> String {
     };
     let halts = outcome
         .is_violated(&CheckSubject::ControlPlane)
-        .then(|| localize!(lang, Summing::ControlPlaneStops));
+        .then(|| localize!(lang, AnswerSummaryText::ControlPlaneStops));
     let down = describe(
-        Summing::GoDown,
+        AnswerSummaryText::GoDown,
         outcome.objects_in_states(&[WorkloadImpact::Down, WorkloadImpact::Interrupted]),
     );
     if halts.is_some() || down.is_some() {
         return halts.into_iter().chain(down).collect::<Vec<_>>().join(" ");
     }
-    let short =
-        describe(Summing::StayShort, outcome.objects_in_states(&[WorkloadImpact::Degraded]));
-    [localize!(lang, Summing::AllServe)].into_iter().chain(short).collect::<Vec<_>>().join(" ")
+    let short = describe(
+        AnswerSummaryText::StayUnderReplicated,
+        outcome.objects_in_states(&[WorkloadImpact::Degraded]),
+    );
+    [localize!(lang, AnswerSummaryText::AllServe)]
+        .into_iter()
+        .chain(short)
+        .collect::<Vec<_>>()
+        .join(" ")
 }

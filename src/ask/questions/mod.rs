@@ -12,7 +12,7 @@ mod remove_nodes;
 mod rollout;
 mod spike;
 
-use crate::texts::ask::Asking;
+use crate::texts::ask::AskQuestionText;
 
 use super::answer::QuestionAnswer;
 use super::study::{AskError, Study};
@@ -34,7 +34,7 @@ pub struct QuestionSpec {
     pub name: &'static str,
     /// The argument names in the Turkish help. Brackets mark an optional argument.
     pub arguments: &'static [&'static str],
-    pub about: Asking,
+    pub about: AskQuestionText,
     /// The options that only some questions take.
     pub options: &'static [&'static str],
     /// Whether "no" indicates a risk and so affects the exit code of the full report.

@@ -20,7 +20,9 @@ use crate::ask::trial::{AskTrial, MAX_WAIT, QUIET_PERIOD, TICK};
 use crate::ask::{format_names, localize, shortage};
 use crate::kernel::OrderedSet;
 use crate::texts::Lang;
-use crate::texts::ask::{Asking, Assuming, Command, Finding, Noting, Summing};
+use crate::texts::ask::{
+    AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText, ProblemText,
+};
 
 use super::QuestionSpec;
 use super::drains::{self, StuckDrain, evictable_pods};
@@ -29,7 +31,7 @@ use super::losses::loses_all_pods;
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "remove-nodes",
     arguments: &[],
-    about: Asking::RemoveNodes,
+    about: AskQuestionText::RemoveNodes,
     options: &["selector", "force"],
     failure_is_risk: false,
     ask,
@@ -72,7 +74,7 @@ fn ask(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     };
     let mut nodes: Vec<&Arc<Node>> = study.nodes().filter(is_candidate).collect();
     if nodes.is_empty() || study.nodes().count() < 2 {
-        return Err(AskError::NotApplicable(localize!(study.lang, Command::NoCandidates)));
+        return Err(AskError::NotApplicable(localize!(study.lang, AskCommandText::NoCandidates)));
     }
     nodes.sort_by_cached_key(|node| {
         (utilization(node, trial), natural_sort_key(&node.metadata.name))
@@ -232,13 +234,13 @@ impl NodeRemoval {
             // The blocker is not an evaluated workload: it is a Job, or a pod that returns to the node.
             return Err(AskError::NotApplicable(localize!(
                 lang,
-                Command::NothingRemovable,
+                AskCommandText::NothingRemovable,
                 node = node
             )));
         }
         drains::explain_failure(&trial, &mut outcome, stuck.as_ref(), &[], lang);
         outcome.remedies.retain(|remedy| !matches!(remedy, RemedyChange::Nodes { .. }));
-        outcome.summary = localize!(lang, Summing::NoneCanGo, node = node);
+        outcome.summary = localize!(lang, AnswerSummaryText::NoneRemovable, node = node);
         outcome.measure = Some((OutcomeMetric::NodesRemoved, 0));
         Ok(outcome)
     }
@@ -246,7 +248,7 @@ impl NodeRemoval {
 
 impl Experiment for NodeRemoval {
     fn title(&self, lang: Lang) -> String {
-        localize!(lang, Asking::RemoveTitle)
+        localize!(lang, AskQuestionText::RemoveTitle)
     }
 
     fn args(&self) -> Vec<String> {
@@ -283,7 +285,7 @@ impl Experiment for NodeRemoval {
         let total = survey::nodes(trial.model()).count();
         let removable = localize!(
             lang,
-            Summing::CanGo,
+            AnswerSummaryText::Removable,
             count = removed.len(),
             all = total,
             names = removed.join(", ")
@@ -291,12 +293,12 @@ impl Experiment for NodeRemoval {
         let parts = [removable].into_iter().chain(drains::describe_interruptions(&outcome, lang));
         outcome.summary = parts.collect::<Vec<_>>().join(" ");
         outcome.measure = Some((OutcomeMetric::NodesRemoved, removed.len() as u64));
-        outcome.notes.push(localize!(lang, Noting::NoReserve));
+        outcome.notes.push(localize!(lang, AnswerNoteText::NoReserve));
         Ok(outcome)
     }
 
     fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
-        let text = localize!(study.lang, Assuming::Candidates, count = self.nodes.len());
+        let text = localize!(study.lang, AssumptionText::Candidates, count = self.nodes.len());
         [AnswerAssumption::new(text, "--selector")]
             .into_iter()
             .chain(drains::assumptions(study))
@@ -330,7 +332,7 @@ fn add_moved_workloads(
             let to = to.into_iter().map(Str::as_str).collect::<Vec<_>>().join(", ");
             let text = localize!(
                 lang,
-                Finding::Moves,
+                ProblemText::Moves,
                 count = evicted.len(),
                 from = format_names(from, lang),
                 to = to

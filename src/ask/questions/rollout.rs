@@ -14,14 +14,16 @@ use crate::lab::holds;
 use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::load::predicate;
 use crate::texts::Lang;
-use crate::texts::ask::{Asking, Assuming, Finding, Noting, Summing};
+use crate::texts::ask::{
+    AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
+};
 
 use super::QuestionSpec;
 
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "rollout",
     arguments: &["AD"],
-    about: Asking::Rollout,
+    about: AskQuestionText::Rollout,
     options: &["rate"],
     failure_is_risk: true,
     ask,
@@ -106,22 +108,26 @@ impl RolloutExperiment {
         let mut expectations = vec![
             (
                 CheckSubject::Command,
-                trial.expectation("eventually", &accepted, &note(Noting::Accepted)),
+                trial.expectation("eventually", &accepted, &note(AnswerNoteText::Accepted)),
             ),
             (
                 CheckSubject::Command,
-                trial.expectation("settles", &self.completion_predicate(), &note(Noting::RollsOut)),
+                trial.expectation(
+                    "settles",
+                    &self.completion_predicate(),
+                    &note(AnswerNoteText::RollsOut),
+                ),
             ),
         ];
         // A pod that is preempted for the new ones may be the last of its workload.
         for other in trial.survey.evaluated() {
-            let note = localize!(lang, Noting::KeepsServing, object = other.name());
+            let note = localize!(lang, AnswerNoteText::KeepsServing, object = other.name());
             let expectation = trial.expectation("always", &other.any_ready_predicate(), &note);
             expectations.push((CheckSubject::Workload(other.owner.clone()), expectation));
         }
         if has_clients {
             let (from, note) =
-                (time_literal(trial.start), quote(&localize!(lang, Noting::NoneLost)));
+                (time_literal(trial.start), quote(&localize!(lang, AnswerNoteText::NoneLost)));
             expectations.push((
                 CheckSubject::Requests,
                 format!("requests(lost_at_most: 0, from: {from}, note: {note})"),
@@ -173,12 +179,13 @@ impl RolloutExperiment {
             let at = shortage.as_ref().and_then(|shortage| shortage.since).unwrap_or(trial.start);
             let cause =
                 observed.error.clone().or(shortage.as_ref().map(|shortage| shortage.text.clone()));
-            let cause = cause
-                .unwrap_or_else(|| localize!(lang, Finding::StrategyWaits, strategy = strategy));
+            let cause = cause.unwrap_or_else(|| {
+                localize!(lang, ProblemText::StrategyWaits, strategy = strategy)
+            });
             outcome.record_failure(
                 trial,
                 (at, workload.name()),
-                localize!(lang, Finding::RolloutStops),
+                localize!(lang, ProblemText::RolloutStops),
                 cause,
             );
             shortage
@@ -194,15 +201,15 @@ impl RolloutExperiment {
                 .and_then(|record| record.first_down)
                 .unwrap_or(trial.start);
             let text = if other.owner == self.owner {
-                Finding::StrategyStopsAll
+                ProblemText::StrategyStopsAll
             } else {
-                Finding::PreemptedByNew
+                ProblemText::PreemptedByNew
             };
             let cause = localize!(lang, text, strategy = strategy, count = other.desired);
             outcome.record_failure(
                 trial,
                 (at, other.name()),
-                localize!(lang, Finding::NoReadyPod),
+                localize!(lang, ProblemText::NoReadyPod),
                 cause,
             );
             planner.push(
@@ -221,9 +228,9 @@ impl RolloutExperiment {
             let hookless: Vec<_> = hookless.map(|container| container.name.clone()).collect();
             let is_probed = containers.iter().any(|container| container.readiness_probe.is_some());
             let mut causes = Vec::new();
-            causes.extend((!hookless.is_empty()).then_some(Finding::NoPreStop));
-            causes.extend((!is_probed).then_some(Finding::NoProbe));
-            causes.extend(causes.is_empty().then_some(Finding::HookTooShort));
+            causes.extend((!hookless.is_empty()).then_some(ProblemText::NoPreStop));
+            causes.extend((!is_probed).then_some(ProblemText::NoProbe));
+            causes.extend(causes.is_empty().then_some(ProblemText::HookTooShort));
             let cause =
                 causes.into_iter().map(|text| localize!(lang, text)).collect::<Vec<_>>().join("; ");
             let service = self
@@ -234,7 +241,7 @@ impl RolloutExperiment {
             outcome.record_failure(
                 trial,
                 (at, service),
-                localize!(lang, Finding::LosesRequests),
+                localize!(lang, ProblemText::LosesRequests),
                 cause,
             );
             let containers = if hookless.is_empty() {
@@ -250,7 +257,7 @@ impl RolloutExperiment {
 
 impl Experiment for RolloutExperiment {
     fn title(&self, lang: Lang) -> String {
-        localize!(lang, Asking::RolloutTitle, object = survey::workload_name(&self.owner))
+        localize!(lang, AskQuestionText::RolloutTitle, object = survey::workload_name(&self.owner))
     }
 
     fn args(&self) -> Vec<String> {
@@ -291,8 +298,10 @@ impl Experiment for RolloutExperiment {
         let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
         outcome.add_affected_workloads(&trial, None, lang);
         if let Some((service, _)) = self.service.as_ref().filter(|_| !has_clients) {
-            let (text, cause) =
-                (localize!(lang, Finding::LosesRequests), localize!(lang, Finding::LostBefore));
+            let (text, cause) = (
+                localize!(lang, ProblemText::LosesRequests),
+                localize!(lang, ProblemText::LostBefore),
+            );
             if outcome.is_violated(&CheckSubject::Requests) {
                 outcome.record_failure(
                     &trial,
@@ -306,16 +315,18 @@ impl Experiment for RolloutExperiment {
         let finished = observed.finished.filter(|_| !outcome.is_violated(&CheckSubject::Command));
         let elapsed = finished.map(|at| trial.elapsed_at(at));
         let mut parts = vec![match elapsed {
-            Some(span) => localize!(lang, Summing::RolledOut, time = format_duration(span, lang)),
-            None => localize!(lang, Summing::NotRolledOut),
+            Some(span) => {
+                localize!(lang, AnswerSummaryText::RolledOut, time = format_duration(span, lang))
+            }
+            None => localize!(lang, AnswerSummaryText::NotRolledOut),
         }];
         parts.push(match observed.requests {
-            Some((served, 0)) => localize!(lang, Summing::NoneLost, all = served),
-            Some(_) if !has_clients => localize!(lang, Summing::FailAnyway),
+            Some((served, 0)) => localize!(lang, AnswerSummaryText::NoneLost, all = served),
+            Some(_) if !has_clients => localize!(lang, AnswerSummaryText::FailAnyway),
             Some((served, lost)) => {
-                localize!(lang, Summing::Lost, all = served + lost, count = lost)
+                localize!(lang, AnswerSummaryText::Lost, all = served + lost, count = lost)
             }
-            None => localize!(lang, Summing::NoService),
+            None => localize!(lang, AnswerSummaryText::NoService),
         });
         outcome.summary = parts.join(" ");
         outcome.measure = match observed.requests {
@@ -328,19 +339,19 @@ impl Experiment for RolloutExperiment {
     fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
         let clients = self.service.iter().map(|(service, _)| {
             AnswerAssumption::new(
-                localize!(study.lang, Assuming::Clients, rate = self.rate, service = service),
+                localize!(study.lang, AssumptionText::Clients, rate = self.rate, service = service),
                 "--rate",
             )
         });
         let busy = || {
             AnswerAssumption::new(
-                localize!(study.lang, Assuming::BusyProxy),
+                localize!(study.lang, AssumptionText::BusyProxy),
                 "--set proxyBurstSyncs=2",
             )
         };
         let assumptions = clients.chain(self.is_proxy_busy.then(busy));
         assumptions
-            .chain([AnswerAssumption::fixed(localize!(study.lang, Assuming::SameVersion))])
+            .chain([AnswerAssumption::fixed(localize!(study.lang, AssumptionText::SameVersion))])
             .collect()
     }
 }

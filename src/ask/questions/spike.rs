@@ -19,7 +19,9 @@ use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD};
 use crate::ask::{format_duration, localize, shortage};
 use crate::kernel::Span;
 use crate::scenario::scalar_types::Rps;
-use crate::texts::ask::{Asking, Assuming, Command, Finding, Noting, Summing};
+use crate::texts::ask::{
+    AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText, ProblemText,
+};
 use crate::texts::{Lang, decimal};
 
 use super::QuestionSpec;
@@ -27,7 +29,7 @@ use super::QuestionSpec;
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "spike",
     arguments: &["AD", "KAT"],
-    about: Asking::Spike,
+    about: AskQuestionText::Spike,
     options: &["load"],
     failure_is_risk: true,
     ask,
@@ -73,8 +75,9 @@ fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskEr
         .ok()
         .map(|value| value.0)
         .filter(|value| (1_001..=MAX_FACTOR).contains(value));
-    let thousandths = thousandths
-        .ok_or_else(|| AskError::Usage(localize!(lang, Command::BadFactor, word = factor)))?;
+    let thousandths = thousandths.ok_or_else(|| {
+        AskError::Usage(localize!(lang, AskCommandText::BadFactor, word = factor))
+    })?;
     let workload = study.find_workload(name, &SCALABLE)?;
     let hpa = find_autoscaler(study, workload);
     let measured = hpa.as_ref().ok().and_then(|hpa| hpa.measured);
@@ -84,7 +87,7 @@ fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskEr
     if total == 0 {
         return Err(AskError::NotApplicable(localize!(
             lang,
-            Command::NoLoad,
+            AskCommandText::NoLoad,
             object = workload.name()
         )));
     }
@@ -104,9 +107,14 @@ fn find_autoscaler(study: &Study, workload: &SurveyedWorkload) -> Result<Autosca
         let target = &hpa.spec.scale_target_ref;
         hpa.metadata.namespace == key.namespace && target.kind == *kind && target.name == key.name
     });
-    let Some((object, hpa)) = found else { return Err(localize!(lang, Finding::NoScaler)) };
+    let Some((object, hpa)) = found else { return Err(localize!(lang, ProblemText::NoScaler)) };
     let no_metrics = |reason: &str| {
-        Err(localize!(lang, Finding::BlindScaler, scaler = hpa.metadata.key(), why = reason))
+        Err(localize!(
+            lang,
+            ProblemText::ScalerLacksMetrics,
+            scaler = hpa.metadata.key(),
+            why = reason
+        ))
     };
     let active = hpa.status.conditions.get("ScalingActive");
     if let Some(condition) = active.filter(|_| !hpa.status.conditions.is_true("ScalingActive")) {
@@ -132,7 +140,7 @@ fn find_autoscaler(study: &Study, workload: &SurveyedWorkload) -> Result<Autosca
     });
     let Some((_, measured, metric, metric_spec)) = usable.max_by_key(|entry| (entry.0, entry.1))
     else {
-        return no_metrics(&localize!(lang, Finding::NoRequests));
+        return no_metrics(&localize!(lang, ProblemText::NoRequests));
     };
     let scale_up = &json["spec"]["behavior"]["scaleUp"];
     let periods = scale_up["policies"]
@@ -221,7 +229,7 @@ impl Spike {
         trial.schedule_step(
             study,
             step,
-            localize!(study.lang, Noting::LoadMetric, metric = hpa.metric),
+            localize!(study.lang, AnswerNoteText::LoadMetric, metric = hpa.metric),
         )?;
         let reported = |trial: &AskTrial| {
             let max = hpa.ceiling.map(|limit| {
@@ -268,12 +276,17 @@ impl Spike {
                     planner.push(scale_remedy(workload, ideal, model));
                 }
                 Ok(hpa) if max < self.pods_needed(TOLERATED_PERCENT) => {
-                    causes.push(localize!(lang, Finding::AtMaximum, scaler = hpa.key, count = max));
+                    causes.push(localize!(
+                        lang,
+                        ProblemText::AtMaximum,
+                        scaler = hpa.key,
+                        count = max
+                    ));
                     planner
                         .push([RemedyChange::MaxReplicas { hpa: hpa.key.clone(), count: ideal }]);
                 }
                 Ok(hpa) if causes.is_empty() => {
-                    causes.push(localize!(lang, Finding::ScalerRests, scaler = hpa.key))
+                    causes.push(localize!(lang, ProblemText::ScalerIdle, scaler = hpa.key))
                 }
                 Ok(_) => {}
             }
@@ -287,7 +300,7 @@ impl Spike {
                 .or(record.and_then(|record| record.last_gain));
             let text = localize!(
                 lang,
-                Finding::StopsAt,
+                ProblemText::StopsAt,
                 ready = ready,
                 needed = self.pods_needed(TOLERATED_PERCENT)
             );
@@ -314,7 +327,7 @@ impl Experiment for Spike {
     fn title(&self, lang: Lang) -> String {
         localize!(
             lang,
-            Asking::SpikeTitle,
+            AskQuestionText::SpikeTitle,
             object = survey::workload_name(&self.owner),
             factor = decimal(lang, &self.factor)
         )
@@ -338,7 +351,8 @@ impl Experiment for Spike {
         trial.run_until_settled();
         let condition =
             with_pending_pods_check(&trial, workload, workload.min_ready_predicate(needed));
-        let note = localize!(lang, Noting::CarriesLoad, object = workload.name(), count = needed);
+        let note =
+            localize!(lang, AnswerNoteText::CarriesLoad, object = workload.name(), count = needed);
         let mut expectations = vec![(
             CheckSubject::Workload(self.owner.clone()),
             trial.expectation("settles", &condition, &note),
@@ -358,18 +372,23 @@ impl Experiment for Spike {
         outcome.summary = if outcome.has_failed_workload(workload) {
             localize!(
                 lang,
-                Summing::Overloaded,
+                AnswerSummaryText::Overloaded,
                 ready = ready,
                 load = load_per_pod(ready),
                 needed = needed
             )
         } else if before >= needed {
-            localize!(lang, Summing::Absorbed, ready = before, load = load_per_pod(before))
+            localize!(
+                lang,
+                AnswerSummaryText::Absorbed,
+                ready = before,
+                load = load_per_pod(before)
+            )
         } else {
             outcome.measure = Some((OutcomeMetric::DurationSeconds, elapsed.as_secs()));
             localize!(
                 lang,
-                Summing::Scaled,
+                AnswerSummaryText::Scaled,
                 before = before,
                 ready = ready,
                 time = format_duration(elapsed, lang),
@@ -379,8 +398,11 @@ impl Experiment for Spike {
         if outcome.status != crate::lab::VerdictStatus::Passed
             && !outcome.has_failed_workload(workload)
         {
-            outcome.summary =
-                format!("{} {}", outcome.summary, localize!(lang, Summing::OthersSuffer));
+            outcome.summary = format!(
+                "{} {}",
+                outcome.summary,
+                localize!(lang, AnswerSummaryText::OthersDisplaced)
+            );
         }
         Ok(outcome)
     }
@@ -388,12 +410,14 @@ impl Experiment for Spike {
     fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption> {
         let (lang, hpa) = (study.lang, self.hpa.as_ref().ok());
         let text = match hpa.filter(|hpa| hpa.measured.is_some() || study.options.load.is_some()) {
-            Some(hpa) => localize!(lang, Assuming::Load, metric = hpa.metric, load = self.load),
-            None => localize!(lang, Assuming::LoadUnknown, load = self.load),
+            Some(hpa) => {
+                localize!(lang, AssumptionText::Load, metric = hpa.metric, load = self.load)
+            }
+            None => localize!(lang, AssumptionText::LoadUnknown, load = self.load),
         };
         vec![
             AnswerAssumption::new(text, "--load"),
-            AnswerAssumption::fixed(localize!(lang, Assuming::SurvivesOverload)),
+            AnswerAssumption::fixed(localize!(lang, AssumptionText::SurvivesOverload)),
         ]
     }
 }

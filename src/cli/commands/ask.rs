@@ -27,8 +27,8 @@ use crate::cli::{catalog_option, windows_support};
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::LoadedDump;
 use crate::scenario::source::{SourceFiles, Sources as _};
-use crate::texts::ask::Command;
-use crate::texts::cli::Talk;
+use crate::texts::ask::AskCommandText;
+use crate::texts::cli::CliMessage;
 use crate::texts::diagnostics::cluster_dump::VALUES_DROPPED;
 use crate::texts::{Key as _, Lang};
 
@@ -62,7 +62,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 }
 
 fn fail(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     exit
 }
 
@@ -76,7 +76,7 @@ fn ask_with_junit(args: &AskArgs, screen: &mut CliScreen) -> Result<CliExit, Cli
         Err(exit) => (exit, junit::error_report("prova ask", &inputs, exit, &screen.errors)),
     };
     match file.write_all(xml.as_bytes()).and_then(|()| file.commit()) {
-        Ok(()) => screen.info(&localize!(screen.lang, Talk::Wrote, file = name)),
+        Ok(()) => screen.info(&localize!(screen.lang, CliMessage::Wrote, file = name)),
         // A closed pipe is not an error.
         Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => {}
         Err(error) => return Err(write_error(name)(error).report(screen)),
@@ -119,7 +119,7 @@ fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs
         inputs.texts.extend(sources.read(name).ok().map(|text| (name.clone(), text)));
     }
     screen.is_json = args.format == AskFormat::Json;
-    let loading = progress::ProgressIndicator::start(Talk::Loading, screen);
+    let loading = progress::ProgressIndicator::start(CliMessage::Loading, screen);
     sources.progress = loading.line.clone();
     let loaded = LoadedDump::read(&names.iter().map(String::as_str).collect::<Vec<_>>(), &sources);
     drop(loading);
@@ -133,7 +133,7 @@ fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs
     };
     if let Some((file, line)) = find_truncated_list(&loaded.files) {
         return Err(fail(
-            &localize!(lang, Command::CutOff, file = file, line = line),
+            &localize!(lang, AskCommandText::Truncated, file = file, line = line),
             CliExit::Invalid,
             screen,
         ));
@@ -148,7 +148,7 @@ fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs
             .iter()
             .for_each(|line| screen.error(line));
         return Err(fail(
-            &localize!(lang, Command::NoPods, file = args.dump),
+            &localize!(lang, AskCommandText::NoPods, file = args.dump),
             CliExit::Invalid,
             screen,
         ));
@@ -188,7 +188,7 @@ fn progress_bar(screen: &CliScreen) -> ProgressBar {
         std::io::stderr().is_terminal() && !screen.options.quiet && !screen.options.plain;
     let target = if is_shown { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
     let bar = ProgressBar::with_draw_target(Some(0), target);
-    if let Ok(style) = ProgressStyle::with_template(Command::Progress.text(screen.lang)) {
+    if let Ok(style) = ProgressStyle::with_template(AskCommandText::Progress.text(screen.lang)) {
         bar.set_style(style);
     }
     bar

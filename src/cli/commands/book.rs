@@ -12,7 +12,7 @@ use crate::book::source_loader::{BookCheckReport, BookSources};
 use crate::book::topic_coverage::{ROWS, covered_topics};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::book_command::{BookTalk, SiteTalk};
+use crate::texts::book_command::{BookMessage, SiteMessage};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{choices, subcommand, value_name};
@@ -36,25 +36,25 @@ struct BookArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let task = Arg::new("task").value_name("check|build|serve").help(BookTalk::Task.text(lang));
+    let task = Arg::new("task").value_name("check|build|serve").help(BookMessage::Task.text(lang));
     let tasks = choices(lang, &["check", "build", "serve"], &["denetle", "kur", "sun"]);
     let port = Arg::new("port").long("port").value_name("N");
     let only = Arg::new("only").long("only").value_name("N,…").value_delimiter(',');
     let outputs = Arg::new("outputs").long("outputs").action(ArgAction::SetTrue);
     let edition =
         Arg::new("edition").long("edition").value_name("tr|en").value_parser(["tr", "en"]);
-    let folder = |name: &'static str, help: SiteTalk| {
+    let folder = |name: &'static str, help: SiteMessage| {
         let arg = Arg::new(name).long(name).value_name(value_name(lang, "KLASÖR"));
         arg.value_hint(clap::ValueHint::DirPath).help(help.text(lang))
     };
-    subcommand(lang, names, BookTalk::Help, "check|build|serve")
+    subcommand(lang, names, BookMessage::Help, "check|build|serve")
         .arg(task.value_parser(tasks).hide_possible_values(true))
-        .arg(only.action(ArgAction::Append).help(BookTalk::Only.text(lang)))
-        .arg(folder("out", SiteTalk::Out))
-        .arg(folder("engine", SiteTalk::Engine))
-        .arg(outputs.help(BookTalk::Outputs.text(lang)))
-        .arg(edition.hide_possible_values(true).help(BookTalk::Edition.text(lang)))
-        .arg(port.value_parser(clap::value_parser!(u16)).help(BookTalk::Port.text(lang)))
+        .arg(only.action(ArgAction::Append).help(BookMessage::Only.text(lang)))
+        .arg(folder("out", SiteMessage::Out))
+        .arg(folder("engine", SiteMessage::Engine))
+        .arg(outputs.help(BookMessage::Outputs.text(lang)))
+        .arg(edition.hide_possible_values(true).help(BookMessage::Edition.text(lang)))
+        .arg(port.value_parser(clap::value_parser!(u16)).help(BookMessage::Port.text(lang)))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -67,7 +67,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let edition = shared_options::text(matches, "edition");
     let edition = edition.map(|code| if code == "en" { Lang::En } else { Lang::Tr });
     if edition.is_some() && task != BookTask::Check {
-        screen.error(BookTalk::EditionNeedsCheck.text(screen.lang));
+        screen.error(BookMessage::EditionNeedsCheck.text(screen.lang));
         return CliExit::Usage;
     }
     let args = BookArgs { task, only, outputs, edition };
@@ -75,7 +75,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         return build(&args, matches, screen);
     }
     if let Some(option) = ["out", "engine"].into_iter().find(|name| matches.contains_id(name)) {
-        screen.error(&SiteTalk::NeedsBuild.fill(screen.lang, &[("option", option)]));
+        screen.error(&SiteMessage::NeedsBuild.fill(screen.lang, &[("option", option)]));
         return CliExit::Usage;
     }
     check(&args, screen, |_, _, _| CliExit::Success)
@@ -115,7 +115,7 @@ fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut CliScreen) -> CliEx
 #[cfg(not(feature = "book"))]
 fn build(args: &BookArgs, _matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     check(args, screen, |_, _, screen| {
-        screen.error(BookTalk::NeedsFeature.text(screen.lang));
+        screen.error(BookMessage::NeedsFeature.text(screen.lang));
         CliExit::Usage
     })
 }
@@ -129,7 +129,7 @@ fn check(
     let unpacked = if is_checkout() {
         None
     } else {
-        screen.info(BookTalk::NoBook.text(screen.lang));
+        screen.info(BookMessage::NoBook.text(screen.lang));
         let parent = std::env::temp_dir();
         match UnpackedBook::new_in(&parent) {
             Ok(unpacked) => Some(unpacked),
@@ -139,7 +139,7 @@ fn check(
     let root = unpacked.as_ref().map_or(Path::new("."), UnpackedBook::root);
     let mut book = BookSources::read(root);
     if let Err(name) = book.select(&args.only) {
-        screen.error(&BookTalk::NoPage.fill(screen.lang, &[("name", name)]));
+        screen.error(&BookMessage::NoPage.fill(screen.lang, &[("name", name)]));
         return CliExit::Usage;
     }
     let progress = progress_spinner(&book, screen);
@@ -186,8 +186,8 @@ fn progress_spinner(book: &BookSources, screen: &mut CliScreen) -> ProgressBar {
     let (runs, lang) = (book.runs.clone(), screen.lang);
     let write = move |_: &ProgressState, out: &mut dyn std::fmt::Write| {
         let [finished, planned] = runs.read().map(|count| count.to_string());
-        let _ =
-            out.write_str(&BookTalk::Runs.fill(lang, &[("ended", finished), ("planned", planned)]));
+        let _ = out
+            .write_str(&BookMessage::Runs.fill(lang, &[("ended", finished), ("planned", planned)]));
     };
     let bar = ProgressBar::new_spinner().with_style(style.with_key("runs", write));
     bar.enable_steady_tick(Duration::from_millis(200));
@@ -217,7 +217,7 @@ fn print_english_report(english: &BookSources, report: &BookCheckReport, screen:
         .chain(english.appendices.iter().map(|page| &page.file));
     let pages = files.filter(|file| english.is_selected(file)).count();
     let args = [("pages", pages.to_string()), ("faults", report.faults.len().to_string())];
-    screen.line(&BookTalk::English.fill(screen.lang, &args));
+    screen.line(&BookMessage::English.fill(screen.lang, &args));
 }
 
 fn print_report(
@@ -240,9 +240,9 @@ fn print_report(
         ("claims", count(report.proven)),
         ("faults", count(report.faults.len())),
     ];
-    screen.line(&BookTalk::Checked.fill(lang, &args));
+    screen.line(&BookMessage::Checked.fill(lang, &args));
     if !book.only.is_empty() {
-        screen.line(&BookTalk::Partial.fill(lang, &[("pages", book.only.join(", "))]));
+        screen.line(&BookMessage::Partial.fill(lang, &[("pages", book.only.join(", "))]));
     }
     if is_brief || !book.only.is_empty() {
         return;
@@ -263,14 +263,14 @@ fn print_report(
     });
     let finished = format!("{}/{}", report.finished, book.chapters.len());
     let args = [("finished", finished), ("named", topics), ("wrong", corrections)];
-    screen.line(&BookTalk::Taught.fill(lang, &args));
+    screen.line(&BookMessage::Taught.fill(lang, &args));
     let (text_only, demonstrated): (Vec<_>, Vec<_>) =
         book.rows.iter().partition(|row| row.scenario.is_empty());
     let text_only: Vec<&str> = text_only.iter().map(|row| row.id.as_str()).collect();
     let args = [("shown", count(demonstrated.len())), ("told", text_only.join(" "))];
-    screen.line(&BookTalk::Shown.fill(lang, &args));
+    screen.line(&BookMessage::Shown.fill(lang, &args));
     if !report.uncovered.is_empty() {
         let args = [("rows", report.uncovered.join(" "))];
-        screen.line(&BookTalk::Uncovered.fill(lang, &args));
+        screen.line(&BookMessage::Uncovered.fill(lang, &args));
     }
 }

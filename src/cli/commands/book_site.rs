@@ -11,9 +11,9 @@ use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
-use crate::texts::book_command::{BookTalk, SiteTalk};
-use crate::texts::cli::Talk;
-use crate::texts::output_files::Output;
+use crate::texts::book_command::{BookMessage, SiteMessage};
+use crate::texts::cli::CliMessage;
+use crate::texts::output_files::OutputFileText;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::output::file_error::write_error;
@@ -62,14 +62,14 @@ impl Site {
         }
         let cwd = std::env::current_dir().and_then(std::fs::canonicalize);
         if cwd.is_ok_and(|cwd| cwd.starts_with(folder)) {
-            return Err(SiteTalk::CurrentFolder.fill(lang, &[("folder", name)]));
+            return Err(SiteMessage::CurrentFolder.fill(lang, &[("folder", name)]));
         }
         match site_inventory::find_unlisted_file(folder) {
             Ok(None) => Ok(()),
             Ok(Some(file)) => {
-                Err(SiteTalk::ForeignFile.fill(lang, &[("folder", name), ("file", &file)]))
+                Err(SiteMessage::ForeignFile.fill(lang, &[("folder", name), ("file", &file)]))
             }
-            Err(_) => Err(Output::NoBook.fill(lang, &[("folder", name)])),
+            Err(_) => Err(OutputFileText::NoBook.fill(lang, &[("folder", name)])),
         }
     }
 
@@ -97,9 +97,9 @@ impl Site {
         }
         let edition = self.edition_path(screen.lang).trim_end_matches('/');
         let folder = format!("{}{edition}", self.name.trim_end_matches(['/', '\\']));
-        screen.line(&BookTalk::Built.fill(screen.lang, &[("folder", folder)]));
+        screen.line(&BookMessage::Built.fill(screen.lang, &[("folder", folder)]));
         if self.engine.is_none() {
-            screen.info(SiteTalk::NoEngine.text(screen.lang));
+            screen.info(SiteMessage::NoEngine.text(screen.lang));
         }
         CliExit::Success
     }
@@ -123,7 +123,7 @@ impl Site {
     /// Serves the built site until the process ends.
     pub(super) fn serve(&self, port: u16, screen: &mut CliScreen) -> CliExit {
         let args = [("port", &*port.to_string()), ("path", self.edition_path(screen.lang))];
-        screen.line(&BookTalk::Serving.fill(screen.lang, &args));
+        screen.line(&BookMessage::Serving.fill(screen.lang, &args));
         screen.flush();
         match crate::book::serve::serve(&self.folder, port) {
             Ok(()) => CliExit::Success,
@@ -150,7 +150,7 @@ fn normalized(path: &Path) -> PathBuf {
 }
 
 fn report_error(error: &str, screen: &mut CliScreen) -> CliExit {
-    screen.error(&format!("{}: {error}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {error}", CliMessage::Error.text(screen.lang)));
     CliExit::Io
 }
 
@@ -161,7 +161,7 @@ fn find_engine(explicit: Option<&str>, lang: Lang) -> Result<Option<WebEngine>, 
     let engine = match folder {
         Some(folder) => Some(WebEngine::read(Path::new(folder)).map_err(|(file, error)| {
             let args = [("folder", folder), ("file", file), ("why", &error.to_string())];
-            SiteTalk::NotAnEngine.fill(lang, &args)
+            SiteMessage::NotAnEngine.fill(lang, &args)
         })?),
         None => WebEngine::embedded(),
     };
@@ -172,7 +172,7 @@ fn find_engine(explicit: Option<&str>, lang: Lang) -> Result<Option<WebEngine>, 
             let found: String = found.chars().take(80).collect();
             let folder = folder.unwrap_or("PROVA_WEB_ENGINE");
             let args = [("folder", folder), ("found", &found), ("wanted", &expected)];
-            Err(SiteTalk::OtherEngine.fill(lang, &args))
+            Err(SiteMessage::OtherEngine.fill(lang, &args))
         }
         Some(_) | None => Ok(engine),
     }

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli::{CliMessage, HelpText};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, positional, subcommand};
@@ -24,14 +24,14 @@ struct CheckArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Help::Check, "DOSYA…")
+    subcommand(lang, names, HelpText::Check, "DOSYA…")
         .arg(
-            positional(lang, "files", "DOSYA", Help::Files)
+            positional(lang, "files", "DOSYA", HelpText::Files)
                 .num_args(1..)
                 .required_unless_present("kustomize"),
         )
         .arg(shared_options::kustomize_arg(lang))
-        .arg(flag(lang, "json", None, Help::Json))
+        .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -78,7 +78,7 @@ fn print_success(prepared: &PreparedPlan, as_json: bool, screen: &mut CliScreen)
         ("steps", plan.steps.len().to_string()),
         ("expects", plan.expect.len().to_string()),
     ];
-    screen.line(&Talk::CheckedScenario.fill(lang, &args));
+    screen.line(&CliMessage::CheckedScenario.fill(lang, &args));
     for remark in &prepared.remarks {
         screen.line(&format!("  {remark}"));
     }

@@ -7,8 +7,8 @@ use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
-use crate::texts::cli::{Help, Talk};
-use crate::texts::serve::Serve;
+use crate::texts::cli::{CliMessage, HelpText};
+use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -52,18 +52,18 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         &COMMANDS.map(|command| command.name),
         &COMMANDS.map(|command| command.alias),
     );
-    let command = positional(lang, "command", "KOMUT", Serve::ClockCommand);
+    let command = positional(lang, "command", "KOMUT", ServeCommandText::ClockCommand);
     subcommand(
         lang,
         names,
-        Serve::ClockAbout,
+        ServeCommandText::ClockAbout,
         "[status|pause|play|back 30s|forward 30s|goto 2m|do …|save DOSYA]",
     )
     .arg(command.value_parser(commands).hide_possible_values(true))
-    .arg(positional(lang, "value", "…", Serve::ClockValue))
+    .arg(positional(lang, "value", "…", ServeCommandText::ClockValue))
     .arg(speed_arg(lang))
-    .arg(kubeconfig_arg(lang, Serve::KubeconfigToRead))
-    .arg(flag(lang, "json", None, Help::Json))
+    .arg(kubeconfig_arg(lang, ServeCommandText::KubeconfigToRead))
+    .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -87,7 +87,7 @@ fn build_request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
     let ClockSubcommand { name, value, .. } = command.unwrap_or(&COMMANDS[0]);
     let speed = matches.get_one::<Speed>("speed").map(Speed::to_string);
     if speed.is_some() && *name != "play" {
-        return Err(Talk::Conflict.fill(lang, &[("word", "--speed"), ("other", *name)]));
+        return Err(CliMessage::Conflict.fill(lang, &[("word", "--speed"), ("other", *name)]));
     }
     let mut body = json!({"lang": if lang == Lang::En { "en" } else { "tr" }, "speed": speed});
     match (value, shared_options::text(matches, "value")) {
@@ -100,7 +100,7 @@ fn build_request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
         (None, None) => {}
         (_, Some(_) | None) => {
             let example = format!("{name} {}", value.map_or("", |(_, example)| example));
-            return Err(Serve::ClockUsage.fill(lang, &[("example", example.trim_end())]));
+            return Err(ServeCommandText::ClockUsage.fill(lang, &[("example", example.trim_end())]));
         }
     }
     Ok(match *name {
@@ -114,20 +114,25 @@ fn build_request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
 /// Errors: a message and the exit code.
 fn send(request: &Request, matches: &ArgMatches, lang: Lang) -> Result<Value, (String, CliExit)> {
     let config = kubeconfig_location::find(shared_options::text(matches, "kubeconfig").as_deref());
-    let config = config.ok_or_else(|| (Serve::NoKubeconfig.text(lang).to_owned(), CliExit::Io))?;
-    let unreachable = |key: Serve, error: std::io::Error| {
+    let config = config
+        .ok_or_else(|| (ServeCommandText::NoKubeconfig.text(lang).to_owned(), CliExit::Io))?;
+    let unreachable = |key: ServeCommandText, error: std::io::Error| {
         let args = [("server", config.clock.clone()), ("reason", describe_io_error(&error, lang))];
         (key.fill(lang, &args), CliExit::Io)
     };
     let mut client = LoopbackClient::for_control_port(&config).map_err(|error| {
         let is_remote = error.kind() == std::io::ErrorKind::InvalidInput;
-        unreachable(if is_remote { Serve::NotLoopback } else { Serve::Unreachable }, error)
+        unreachable(
+            if is_remote { ServeCommandText::NotLoopback } else { ServeCommandText::Unreachable },
+            error,
+        )
     })?;
     // A jump takes as long as the simulation needs.
     client.timeout = None;
-    let response = client.send(request).map_err(|error| unreachable(Serve::Unreachable, error))?;
+    let response =
+        client.send(request).map_err(|error| unreachable(ServeCommandText::Unreachable, error))?;
     let reply: Value = serde_json::from_slice(&response.body)
-        .map_err(|error| unreachable(Serve::Unreachable, error.into()))?;
+        .map_err(|error| unreachable(ServeCommandText::Unreachable, error.into()))?;
     let message = || reply["message"].as_str().unwrap_or_default().to_owned();
     match response.status {
         200 => Ok(reply),
@@ -141,10 +146,14 @@ fn format_status(reply: &Value, lang: Lang) -> String {
     let [now, furthest] = ["now_ns", "furthest_ns"].map(|name| reply[name].as_u64().unwrap_or(0));
     let moment = |nanos: u64| number_format::timestamp(lang, SimTime::from_nanos(nanos));
     let speed = reply["speed"].as_str().unwrap_or_default().to_owned();
-    let state = if reply["paused"] == true { Serve::IsPaused } else { Serve::Plays };
+    let state =
+        if reply["paused"] == true { ServeCommandText::IsPaused } else { ServeCommandText::Plays };
     let line = state.fill(lang, &[("now", moment(now)), ("speed", speed)]);
     if furthest <= now {
         return line;
     }
-    format!("{line} · {}", Serve::InThePast.fill(lang, &[("furthest", moment(furthest))]))
+    format!(
+        "{line} · {}",
+        ServeCommandText::InThePast.fill(lang, &[("furthest", moment(furthest))])
+    )
 }

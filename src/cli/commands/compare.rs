@@ -13,7 +13,7 @@ use crate::scenario::Plan;
 use crate::scenario::plan::PlannedStep;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::verdict::{ComparisonText, VerdictStatusText};
 
 use super::SubcommandSpec;
@@ -39,10 +39,10 @@ struct CompareArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Help::Compare, "DOSYA DOSYA")
-        .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(2).required(true))
+    subcommand(lang, names, HelpText::Compare, "DOSYA DOSYA")
+        .arg(positional(lang, "files", "DOSYA", HelpText::Files).num_args(2).required(true))
         .args(shared_options::override_args(lang))
-        .arg(flag(lang, "json", None, Help::Json))
+        .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -95,7 +95,7 @@ fn run_side(
     let files = std::slice::from_ref(file);
     let prepared = load_inputs(files, &args.overrides, args.json, screen)?;
     let mut run: Run = start_run(&prepared, screen)?;
-    advance_run(&mut run, None, &mut [], &ProgressIndicator::start(Talk::Playing, screen));
+    advance_run(&mut run, None, &mut [], &ProgressIndicator::start(CliMessage::Running, screen));
     let report = run.report();
     let observation = run.seen().expect("a run that is begun here is observed");
     let cost = OperatingCost::of(observation, run.now());

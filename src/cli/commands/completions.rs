@@ -4,7 +4,7 @@ use clap::ArgMatches;
 use clap_complete::Shell;
 
 use crate::texts::Lang;
-use crate::texts::cli::Help;
+use crate::texts::cli::HelpText;
 
 use super::{SubcommandSpec, command_tree};
 use crate::cli::clap_command_tree::{positional, subcommand};
@@ -15,8 +15,8 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "completions", alias: "tamamla", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let shell = positional(lang, "shell", "KABUK", Help::Shell).required(true);
-    subcommand(lang, names, Help::Completions, "KABUK")
+    let shell = positional(lang, "shell", "KABUK", HelpText::Shell).required(true);
+    subcommand(lang, names, HelpText::Completions, "KABUK")
         .arg(shell.value_parser(clap::value_parser!(Shell)).hide_possible_values(true))
 }
 

@@ -3,7 +3,7 @@
 use clap::ArgMatches;
 
 use crate::texts::Lang;
-use crate::texts::cli::Help;
+use crate::texts::cli::HelpText;
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{positional, subcommand};
@@ -17,8 +17,8 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "dashboard", alias: "pano", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Help::Dashboard, "[DOSYA…]")
-        .arg(positional(lang, "files", "DOSYA", Help::DashboardFiles).num_args(1..))
+    subcommand(lang, names, HelpText::Dashboard, "[DOSYA…]")
+        .arg(positional(lang, "files", "DOSYA", HelpText::DashboardFiles).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
         .args(shared_options::display_args(lang))

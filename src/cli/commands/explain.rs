@@ -16,9 +16,9 @@ use crate::scenario::did_you_mean::nearest;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::diagnostics;
-use crate::texts::minor_commands::Commands;
+use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::verdict::ExplainText;
 
 use super::SubcommandSpec;
@@ -50,12 +50,12 @@ struct ExplainArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Help::Explain, "DOSYA --at 2m NESNE | P0201")
-        .arg(positional(lang, "what", "DOSYA", Help::ExplainWhat).required(true))
-        .arg(positional(lang, "object", "NESNE", Help::ExplainObject))
-        .arg(option(lang, ("at", "an"), "2m30s", Help::At))
+    subcommand(lang, names, HelpText::Explain, "DOSYA --at 2m NESNE | P0201")
+        .arg(positional(lang, "what", "DOSYA", HelpText::ExplainWhat).required(true))
+        .arg(positional(lang, "object", "NESNE", HelpText::ExplainObject))
+        .arg(option(lang, ("at", "an"), "2m30s", HelpText::At))
         .args(shared_options::override_args(lang))
-        .arg(flag(lang, "json", None, Help::Json))
+        .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -99,13 +99,18 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
             ("end", number_format::timestamp(lang, end)),
             ("at", number_format::timestamp(lang, at)),
         ];
-        return usage_error(&Talk::AfterEnd.fill(lang, &params), screen);
+        return usage_error(&CliMessage::AfterEnd.fill(lang, &params), screen);
     }
     let mut run = match start_run(&prepared, screen) {
         Ok(run) => run,
         Err(exit) => return exit,
     };
-    advance_run(&mut run, Some(at), &mut [], &ProgressIndicator::start(Talk::Playing, screen));
+    advance_run(
+        &mut run,
+        Some(at),
+        &mut [],
+        &ProgressIndicator::start(CliMessage::Running, screen),
+    );
     if let Some(who_can) = who_can {
         return who_can.print(&run, args.json, screen);
     }
@@ -122,7 +127,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
 }
 
 fn usage_error(text: &str, screen: &mut CliScreen) -> CliExit {
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     CliExit::Usage
 }
 
@@ -136,10 +141,10 @@ fn is_diagnostic_code(arg: &str) -> bool {
 fn print_diagnostic_page(code: &str, screen: &mut CliScreen) -> CliExit {
     let lang = screen.lang;
     let Some(entry) = diagnostics::find(code) else {
-        let mut text = Talk::UnknownCode.fill(lang, &[("word", code)]);
+        let mut text = CliMessage::UnknownCode.fill(lang, &[("word", code)]);
         let similar = nearest(&code.to_uppercase(), diagnostics::all().map(|entry| entry.code));
         if !similar.is_empty() {
-            let hint = Talk::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
+            let hint = CliMessage::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
             text.push_str(&format!("\n  {hint}"));
         }
         return usage_error(&text, screen);
@@ -161,8 +166,8 @@ struct ObjectQuery {
 
 fn parse_query(args: &ExplainArgs, lang: Lang) -> Result<ObjectQuery, String> {
     let Some(arg) = args.object.clone() else {
-        let missing = Talk::Missing.fill(lang, &[("word", "pod/…")]);
-        return Err(format!("{missing}. {}", Commands::ExplainHint.text(lang)));
+        let missing = CliMessage::Missing.fill(lang, &[("word", "pod/…")]);
+        return Err(format!("{missing}. {}", MinorCommandText::ExplainHint.text(lang)));
     };
     // Permission, audit and network queries do not refer to an object.
     let needs_no_object = PermissionQuery::parse(&arg).is_some()
@@ -172,12 +177,13 @@ fn parse_query(args: &ExplainArgs, lang: Lang) -> Result<ObjectQuery, String> {
     // An etcd key is not an object reference; it is looked up directly.
     let name = if arg.starts_with('/') { "*" } else { arg.trim_end_matches(['*', '…', '.']) };
     let name = if name.contains('/') { name.to_owned() } else { format!("pod/{name}") };
-    let object = name.parse().map_err(|_| Talk::BadObject.fill(lang, &[("word", arg.as_str())]))?;
+    let object =
+        name.parse().map_err(|_| CliMessage::BadObject.fill(lang, &[("word", arg.as_str())]))?;
     let at = match &args.at {
         None => None,
         Some(text) => {
             let span: Result<Duration, _> = text.parse();
-            let span = span.map_err(|_| Talk::BadMoment.fill(lang, &[("word", text)]))?;
+            let span = span.map_err(|_| CliMessage::BadMoment.fill(lang, &[("word", text)]))?;
             Some(SimTime::ZERO + span.0)
         }
     };
@@ -195,10 +201,10 @@ fn explain_object(
     let keys = find_matching_objects(&query.object, observation);
     let Some(key) = keys.first().cloned() else {
         let args = [("at", number_format::timestamp(lang, run.now())), ("word", query.arg.clone())];
-        let mut text = Talk::UnknownObject.fill(lang, &args);
+        let mut text = CliMessage::UnknownObject.fill(lang, &args);
         let similar = similar_objects(&query.object, observation);
         if !similar.is_empty() {
-            let hint = Talk::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
+            let hint = CliMessage::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
             text.push_str(&format!("\n  {hint}"));
         }
         return usage_error(&text, screen);

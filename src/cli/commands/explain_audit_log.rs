@@ -7,7 +7,7 @@ use crate::kernel::SimTime;
 use crate::lab::Run;
 use crate::observe::audit_json;
 use crate::texts::Key as _;
-use crate::texts::cli::Trail;
+use crate::texts::cli::AuditLogText;
 use crate::wire::audit_event::AuditEvent;
 
 use crate::cli::exit_codes::CliExit;
@@ -85,10 +85,13 @@ impl AuditLogQuery {
             ("at", number_format::timestamp(lang, run.now())),
             ("count", number_format::count(lang, entries.len() as u64)),
         ];
-        screen.line(&screen.styled(&Trail::Title.fill(lang, &args), Paint::Bold));
+        screen.line(&screen.styled(&AuditLogText::Title.fill(lang, &args), Paint::Bold));
         if entries.is_empty() {
-            let reason =
-                if observation.trail.is_empty() { Trail::NoPolicy } else { Trail::Nothing };
+            let reason = if observation.trail.is_empty() {
+                AuditLogText::NoPolicy
+            } else {
+                AuditLogText::Nothing
+            };
             screen.write_wrapped("  ", reason.text(lang), Paint::Plain, 2);
         }
         let width =

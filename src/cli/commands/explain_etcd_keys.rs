@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::lab::Run;
 use crate::narration::etcd_key_tree::{self, KeyTreeNode};
 use crate::texts::Key as _;
-use crate::texts::cli::Keys;
+use crate::texts::cli::EtcdKeysText;
 use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
 
 use crate::cli::exit_codes::CliExit;
@@ -33,12 +33,12 @@ pub(in crate::cli) fn show(
     let lang = screen.lang;
     let at = ("at", number_format::timestamp(lang, run.now()));
     if pairs.is_empty() {
-        let text = Keys::Nothing.fill(lang, &[at, ("key", prefix.to_owned())]);
+        let text = EtcdKeysText::Nothing.fill(lang, &[at, ("key", prefix.to_owned())]);
         screen.line(&text);
         return CliExit::Success;
     }
     let count = ("count", number_format::count(lang, pairs.len() as u64));
-    let title = Keys::Title.fill(lang, &[at, count, ("key", prefix.to_owned())]);
+    let title = EtcdKeysText::Title.fill(lang, &[at, count, ("key", prefix.to_owned())]);
     screen.line(&screen.styled(&title, Paint::Bold));
     if let [pair] = pairs.as_slice() {
         print_value(pair, screen);
@@ -58,10 +58,9 @@ fn print_tree_line(line: &etcd_key_tree::KeyTreeLine<'_>, screen: &mut CliScreen
         KeyTreeNode::Folder { is_open: true, .. } => {
             return screen.line(&format!("{indent}{name}/"));
         }
-        KeyTreeNode::Folder { pairs, .. } => {
-            Keys::Count.fill(lang, &[("count", number_format::count(lang, pairs.len() as u64))])
-        }
-        KeyTreeNode::Key(pair) => Keys::Revision.fill(lang, &revision_args(pair)),
+        KeyTreeNode::Folder { pairs, .. } => EtcdKeysText::Count
+            .fill(lang, &[("count", number_format::count(lang, pairs.len() as u64))]),
+        KeyTreeNode::Key(pair) => EtcdKeysText::Revision.fill(lang, &revision_args(pair)),
     };
     let slash = if matches!(line.what, KeyTreeNode::Folder { .. }) { "/" } else { "" };
     screen.line(&format!("{indent}{name}{slash}  {}", screen.styled(&detail, Paint::Dim)));
@@ -73,13 +72,13 @@ fn print_value(pair: &KeyValue, screen: &mut CliScreen) {
     screen.line(&format!("  {}", pair.key));
     let mut args = revision_args(pair);
     args.push(("create", pair.create_revision.to_string()));
-    screen.line(&format!("  {}", Keys::Numbers.fill(lang, &args)));
+    screen.line(&format!("  {}", EtcdKeysText::Numbers.fill(lang, &args)));
     if pair.lease != NO_LEASE {
         let lease = [("lease", format!("{:x}", pair.lease))];
-        screen.line(&format!("  {}", Keys::Lease.fill(lang, &lease)));
+        screen.line(&format!("  {}", EtcdKeysText::Lease.fill(lang, &lease)));
     }
     screen.line("");
-    screen.line(&screen.styled(Keys::Bytes.text(lang), Paint::Bold));
+    screen.line(&screen.styled(EtcdKeysText::Bytes.text(lang), Paint::Bold));
     screen.write_wrapped("  ", &stored_bytes(pair), Paint::Plain, 2);
 }
 

@@ -10,7 +10,7 @@ use crate::dashboard::screen_export::{ansi, cells, svg, text};
 use crate::dashboard::views::{VIEWS, find_view};
 use crate::kernel::Span;
 use crate::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -47,17 +47,20 @@ enum FrameFormat {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let format = option(lang, ("form", "bicim"), "text|ansi|svg|plain", Help::FrameForm)
+    let format = option(lang, ("form", "bicim"), "text|ansi|svg|plain", HelpText::FrameForm)
         .value_parser(choices(lang, &["text", "ansi", "svg", "plain"], &["metin", "duz"]))
         .hide_possible_values(true);
-    subcommand(lang, names, Help::Frame, "[DOSYA…]")
-        .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(1..))
+    subcommand(lang, names, HelpText::Frame, "[DOSYA…]")
+        .arg(positional(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
         .args(shared_options::display_args(lang))
-        .arg(option(lang, ("size", "boyut"), "80x24", Help::FrameSize))
-        .arg(option(lang, ("view", "gorunum"), "5", Help::FrameView))
-        .arg(option(lang, ("keys", "tuslar"), "\"5 f\"", Help::FrameKeys).allow_hyphen_values(true))
+        .arg(option(lang, ("size", "boyut"), "80x24", HelpText::FrameSize))
+        .arg(option(lang, ("view", "gorunum"), "5", HelpText::FrameView))
+        .arg(
+            option(lang, ("keys", "tuslar"), "\"5 f\"", HelpText::FrameKeys)
+                .allow_hyphen_values(true),
+        )
         .arg(format)
 }
 
@@ -69,8 +72,9 @@ fn parse(matches: &ArgMatches, lang: Lang) -> Result<FrameArgs, String> {
         dashboard.files = shared_options::files_or_default(matches);
     }
     if let Some(text) = shared_options::text(matches, "size") {
-        dashboard.size =
-            Some(parse_size(&text).ok_or_else(|| Talk::BadSize.fill(lang, &[("word", &text)]))?);
+        dashboard.size = Some(
+            parse_size(&text).ok_or_else(|| CliMessage::BadSize.fill(lang, &[("word", &text)]))?,
+        );
     }
     let format = match shared_options::text(matches, "form").as_deref() {
         Some("ansi") => FrameFormat::Ansi,
@@ -83,8 +87,8 @@ fn parse(matches: &ArgMatches, lang: Lang) -> Result<FrameArgs, String> {
         let index = find_view(&view).ok_or_else(|| {
             let names: Vec<&str> = VIEWS.iter().map(|view| view.id).collect();
             let args = [("option", "--view"), ("word", view.as_str())];
-            let hint = Talk::DidYouMean.fill(lang, &[("names", names.join(", "))]);
-            format!("{}\n  {hint}", Talk::BadValue.fill(lang, &args))
+            let hint = CliMessage::DidYouMean.fill(lang, &[("names", names.join(", "))]);
+            format!("{}\n  {hint}", CliMessage::BadValue.fill(lang, &args))
         })?;
         keys = format!("{} {keys}", VIEWS[index].keys());
     }
@@ -103,7 +107,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     match parse(matches, screen.lang) {
         Ok(args) => print_frame(&args, screen),
         Err(message) => {
-            screen.error(&format!("{}: {message}", Talk::Error.text(screen.lang)));
+            screen.error(&format!("{}: {message}", CliMessage::Error.text(screen.lang)));
             CliExit::Usage
         }
     }
@@ -125,7 +129,7 @@ fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
     };
     // Use the same key bindings as on a terminal.
     app.set_keys(load_keymap(screen).0);
-    let progress = ProgressIndicator::start(Talk::Playing, screen);
+    let progress = ProgressIndicator::start(CliMessage::Running, screen);
     settle(&mut app);
     app.hush();
     for press in parse_key_sequence(&args.keys) {

@@ -10,8 +10,8 @@ use indicatif::ProgressBar;
 use serde_json::Value;
 
 use crate::course::embedded_assets;
-use crate::texts::cli::{Help, Talk};
-use crate::texts::grade_command::Grading;
+use crate::texts::cli::{CliMessage, HelpText};
+use crate::texts::grade_command::GradeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -35,14 +35,19 @@ struct StudentGrades {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let exercises = positional(lang, "exercises", "ALIŞTIRMA", Grading::Exercises);
-    subcommand(lang, names, Grading::About, "KLASÖR [ALIŞTIRMA]...")
-        .arg(positional(lang, "folder", "KLASÖR", Grading::Folder).required(true))
+    let exercises = positional(lang, "exercises", "ALIŞTIRMA", GradeCommandText::Exercises);
+    subcommand(lang, names, GradeCommandText::About, "KLASÖR [ALIŞTIRMA]...")
+        .arg(positional(lang, "folder", "KLASÖR", GradeCommandText::Folder).required(true))
         .arg(exercises.action(ArgAction::Append))
-        .arg(option(lang, ("class", "sinif"), "AD", Help::LearnClass))
-        .arg(flag(lang, "run-programs", Some("programlari-calistir"), Grading::RunPrograms))
-        .arg(flag(lang, "csv", None, Grading::Csv).conflicts_with("json"))
-        .arg(flag(lang, "json", None, Help::Json))
+        .arg(option(lang, ("class", "sinif"), "AD", HelpText::LearnClass))
+        .arg(flag(
+            lang,
+            "run-programs",
+            Some("programlari-calistir"),
+            GradeCommandText::RunPrograms,
+        ))
+        .arg(flag(lang, "csv", None, GradeCommandText::Csv).conflicts_with("json"))
+        .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -61,7 +66,7 @@ fn grade(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
         )
     })?;
     if students.iter().all(|student| student.workspace.is_none()) {
-        let text = Grading::NoStudents.fill(lang, &[("folder", &folder)]);
+        let text = GradeCommandText::NoStudents.fill(lang, &[("folder", &folder)]);
         return Err(report_error(&text, CliExit::Io, screen));
     }
     let ids = select_exercises(&shared_options::texts(matches, "exercises"), &students, screen)?;
@@ -102,7 +107,7 @@ fn select_exercises(
     if let Some(prefix) =
         prefixes.iter().find(|prefix| !ids.iter().any(|id| id.starts_with(*prefix)))
     {
-        let text = Grading::NoExercise.fill(screen.lang, &[("prefix", prefix)]);
+        let text = GradeCommandText::NoExercise.fill(screen.lang, &[("prefix", prefix)]);
         return Err(report_error(&text, CliExit::Usage, screen));
     }
     ids.retain(|id| match prefixes {
@@ -113,6 +118,6 @@ fn select_exercises(
 }
 
 fn report_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     exit
 }

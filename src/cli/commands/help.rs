@@ -3,7 +3,7 @@
 use clap::ArgMatches;
 
 use crate::texts::Lang;
-use crate::texts::minor_commands::Commands;
+use crate::texts::minor_commands::MinorCommandText;
 
 use super::{SubcommandSpec, command_tree};
 use crate::cli::clap_command_tree::{positional, subcommand};
@@ -15,11 +15,11 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "help", alias: "yardim", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Commands::Help, "[KOMUT]").arg(positional(
+    subcommand(lang, names, MinorCommandText::Help, "[KOMUT]").arg(positional(
         lang,
         "topic",
         "KOMUT",
-        Commands::HelpTopic,
+        MinorCommandText::HelpTopic,
     ))
 }
 

@@ -6,8 +6,8 @@ use clap::{Arg, ArgMatches};
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::KubectlSession;
-use crate::texts::cli::Help;
-use crate::texts::serve::Serve;
+use crate::texts::cli::HelpText;
+use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -27,19 +27,19 @@ const DEFAULT_TIMEOUT: Span = Span::mins(15);
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let span =
         |arg: Arg| arg.value_parser(|text: &str| text.parse::<Span>().map_err(|_| text.to_owned()));
-    let args = positional(lang, "words", "KOMUT", Serve::KubectlWords);
-    subcommand(lang, names, Serve::KubectlAbout, "[DOSYA…] [--at 2m] -- get pods")
-        .arg(positional(lang, "files", "DOSYA", Serve::Files).num_args(1..))
+    let args = positional(lang, "words", "KOMUT", ServeCommandText::KubectlArgs);
+    subcommand(lang, names, ServeCommandText::KubectlAbout, "[DOSYA…] [--at 2m] -- get pods")
+        .arg(positional(lang, "files", "DOSYA", ServeCommandText::Files).num_args(1..))
         .arg(args.num_args(1..).last(true))
-        .arg(span(option(lang, ("at", "an"), "2m30s", Help::At)))
-        .arg(span(option(lang, ("limit", "sinir"), "15m", Serve::KubectlLimit)))
+        .arg(span(option(lang, ("at", "an"), "2m30s", HelpText::At)))
+        .arg(span(option(lang, ("limit", "sinir"), "15m", ServeCommandText::KubectlLimit)))
         .args(boot_served_cluster::scenario_args(lang))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let args = shared_options::texts(matches, "words");
     if args.is_empty() {
-        return fail(screen, Serve::KubectlUsage.text(screen.lang), CliExit::Usage);
+        return fail(screen, ServeCommandText::KubectlUsage.text(screen.lang), CliExit::Usage);
     }
     let mut session = match KubectlSession::new(&args) {
         Ok(session) => session,

@@ -8,9 +8,9 @@ use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::{embedded_assets, exercise_author_checks};
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::limits;
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::course::CourseMessage;
-use crate::texts::incidents::Incidents;
+use crate::texts::incidents::IncidentText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -74,22 +74,22 @@ struct LearnArgs {
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let actions =
         ["list", "verify", "hint", "solution", "reset", "skip", "once", "repair", "serve", "words"];
-    subcommand(lang, names, Help::Learn, "[ALIŞTIRMA] [-- get pods]")
-        .arg(positional(lang, "id", "ALIŞTIRMA", Help::LearnId))
-        .arg(positional(lang, "words", "KOMUT", Incidents::Words).num_args(1..).last(true))
-        .arg(flag(lang, "serve", Some("sun"), Incidents::ServeHelp))
-        .arg(flag(lang, "list", Some("liste"), Help::LearnList))
-        .arg(flag(lang, "hint", Some("ipucu"), Help::LearnHint))
-        .arg(flag(lang, "solution", Some("cozum"), Help::LearnSolution))
-        .arg(flag(lang, "reset", Some("bastan"), Help::LearnReset))
-        .arg(flag(lang, "skip", Some("atla"), Help::LearnSkip))
-        .arg(flag(lang, "once", Some("bir-kez"), Help::LearnOnce))
-        .arg(flag(lang, "json", None, Help::LearnJson).requires("once"))
-        .arg(option(lang, ("class", "sinif"), "AD", Help::LearnClass).requires("json"))
-        .arg(flag(lang, "line", Some("satir"), Help::LearnLine))
-        .arg(flag(lang, "repair", Some("onar"), Help::LearnRepair).conflicts_with("id"))
-        .arg(flag(lang, "verify", Some("sina"), Help::LearnVerify))
-        .arg(number(lang, ("seeds", "tohumlar"), Help::LearnSeeds).requires("verify"))
+    subcommand(lang, names, HelpText::Learn, "[ALIŞTIRMA] [-- get pods]")
+        .arg(positional(lang, "id", "ALIŞTIRMA", HelpText::LearnId))
+        .arg(positional(lang, "words", "KOMUT", IncidentText::CommandHelp).num_args(1..).last(true))
+        .arg(flag(lang, "serve", Some("sun"), IncidentText::ServeHelp))
+        .arg(flag(lang, "list", Some("liste"), HelpText::LearnList))
+        .arg(flag(lang, "hint", Some("ipucu"), HelpText::LearnHint))
+        .arg(flag(lang, "solution", Some("cozum"), HelpText::LearnSolution))
+        .arg(flag(lang, "reset", Some("bastan"), HelpText::LearnReset))
+        .arg(flag(lang, "skip", Some("atla"), HelpText::LearnSkip))
+        .arg(flag(lang, "once", Some("bir-kez"), HelpText::LearnOnce))
+        .arg(flag(lang, "json", None, HelpText::LearnJson).requires("once"))
+        .arg(option(lang, ("class", "sinif"), "AD", HelpText::LearnClass).requires("json"))
+        .arg(flag(lang, "line", Some("satir"), HelpText::LearnLine))
+        .arg(flag(lang, "repair", Some("onar"), HelpText::LearnRepair).conflicts_with("id"))
+        .arg(flag(lang, "verify", Some("sina"), HelpText::LearnVerify))
+        .arg(number(lang, ("seeds", "tohumlar"), HelpText::LearnSeeds).requires("verify"))
         .args(shared_options::theme_args(lang))
         .arg(shared_options::mouse_arg(lang))
         .group(clap::ArgGroup::new("wish").args(actions))
@@ -239,10 +239,10 @@ fn select_exercise(
     };
     let similar = nearest(prefix, ids.iter().copied());
     if !similar.is_empty() {
-        let hint = Talk::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]);
+        let hint = CliMessage::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]);
         text = format!("{text}\n  {hint}");
     }
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     Err(CliExit::Usage)
 }
 
@@ -271,8 +271,8 @@ fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliEx
     let seeds = args.seeds.unwrap_or(VERIFY_SEEDS);
     if seeds > limits::SEEDS {
         let params = [("most", number_format::count(screen.lang, limits::SEEDS))];
-        let text = Talk::TooManySeeds.fill(screen.lang, &params);
-        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        let text = CliMessage::TooManySeeds.fill(screen.lang, &params);
+        screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
         return Err(CliExit::Usage);
     }
     let ids = exercises_with_prefix(args.id.as_deref(), screen)?;

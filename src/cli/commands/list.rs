@@ -5,8 +5,8 @@ use serde_json::{Value, json};
 
 use crate::course::embedded_assets;
 use crate::course::scenario_translations::ScenarioTranslations;
-use crate::texts::cli::Help;
-use crate::texts::minor_commands::Commands;
+use crate::texts::cli::HelpText;
+use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -18,7 +18,12 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "list", alias: "liste", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Commands::List, "").arg(flag(lang, "json", None, Help::Json))
+    subcommand(lang, names, MinorCommandText::List, "").arg(flag(
+        lang,
+        "json",
+        None,
+        HelpText::Json,
+    ))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -40,6 +45,6 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     for (name, title) in &scenarios {
         screen.line(&format!("{name:width$}  {title}"));
     }
-    screen.info(Commands::ListHint.text(screen.lang));
+    screen.info(MinorCommandText::ListHint.text(screen.lang));
     CliExit::Success
 }

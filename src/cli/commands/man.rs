@@ -2,8 +2,8 @@
 
 use clap::ArgMatches;
 
-use crate::texts::cli::Help;
-use crate::texts::minor_commands::Commands;
+use crate::texts::cli::HelpText;
+use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, command_tree};
@@ -15,7 +15,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "man", alias: "kilavuz", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Commands::Man, "")
+    subcommand(lang, names, MinorCommandText::Man, "")
 }
 
 fn run(_: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -28,16 +28,16 @@ fn render_page(lang: Lang) -> Vec<String> {
     let section = |title: &str| format!(".SH {}", escape_roff(title));
     let mut lines = vec![
         format!(".TH PROVA 1 \"\" \"prova {}\"", env!("CARGO_PKG_VERSION")),
-        section(Commands::ManName.text(lang)),
-        escape_roff(&format!("prova - {}", Commands::ManSummary.text(lang))),
-        section(Commands::ManSynopsis.text(lang)),
+        section(MinorCommandText::ManName.text(lang)),
+        escape_roff(&format!("prova - {}", MinorCommandText::ManSummary.text(lang))),
+        section(MinorCommandText::ManSynopsis.text(lang)),
         usage(&root),
-        section(Commands::ManDescription.text(lang)),
+        section(MinorCommandText::ManDescription.text(lang)),
     ];
     lines.extend(render_description(&root));
-    lines.push(section(Help::OptionsWord.text(lang)));
+    lines.push(section(HelpText::OptionsWord.text(lang)));
     lines.extend(root.get_arguments().map(render_argument));
-    lines.push(section(Commands::ManCommands.text(lang)));
+    lines.push(section(MinorCommandText::ManCommands.text(lang)));
     let is_local =
         |arg: &&clap::Arg| root.get_arguments().all(|global| global.get_id() != arg.get_id());
     for command in root.get_subcommands() {

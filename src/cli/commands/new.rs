@@ -16,8 +16,8 @@ use crate::scenario::source_from_arguments::scenario_source;
 use crate::scenario::{Overrides, template};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
-use crate::texts::output_files::Output;
+use crate::texts::cli::{CliMessage, HelpText};
+use crate::texts::output_files::OutputFileText;
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional, subcommand};
@@ -44,15 +44,15 @@ struct NewArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Help::New, "DOSYA")
-        .arg(positional(lang, "file", "DOSYA", Help::NewFile).required(true))
+    subcommand(lang, names, HelpText::New, "DOSYA")
+        .arg(positional(lang, "file", "DOSYA", HelpText::NewFile).required(true))
         .arg(
-            option(lang, ("from", "senaryodan"), "node-failure", Help::FromScenario)
+            option(lang, ("from", "senaryodan"), "node-failure", HelpText::FromScenario)
                 .conflicts_with_all(["from-session", "from-cluster"]),
         )
-        .arg(flag(lang, "from-session", Some("oturumdan"), Help::FromSession))
+        .arg(flag(lang, "from-session", Some("oturumdan"), HelpText::FromSession))
         .arg(
-            option(lang, ("from-cluster", "kumeden"), "DOSYA", Help::FromCluster)
+            option(lang, ("from-cluster", "kumeden"), "DOSYA", HelpText::FromCluster)
                 .conflicts_with("from-session"),
         )
 }
@@ -87,15 +87,15 @@ fn create(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit> {
     };
     let manifests = write_all(file, &text, &siblings, screen)?;
     for name in std::iter::once(file).chain(manifests.iter().map(String::as_str)) {
-        screen.line(&Talk::Wrote.fill(lang, &[("file", name)]));
+        screen.line(&CliMessage::Wrote.fill(lang, &[("file", name)]));
     }
     // A name that begins with a dash would be taken for an option.
     let argument = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
-    screen.info(&Talk::RunIt.fill(lang, &[("file", argument)]));
+    screen.info(&CliMessage::RunIt.fill(lang, &[("file", argument)]));
     if let Some((_, previous)) =
         session_files::archived_sessions().pop().filter(|_| args.from_session)
     {
-        screen.info(&Output::FormerSession.fill(lang, &[("file", previous)]));
+        screen.info(&OutputFileText::FormerSession.fill(lang, &[("file", previous)]));
     }
     Ok(())
 }
@@ -122,12 +122,12 @@ fn write_all(
         match session_files::create(Path::new(name), text.as_bytes()) {
             Ok(()) => written.push(name.clone()),
             Err(error) if error.kind() == ErrorKind::AlreadyExists && name == file => {
-                let text = Talk::FileThere.fill(lang, &[("file", file)]);
+                let text = CliMessage::FileThere.fill(lang, &[("file", file)]);
                 return Err(report_error(&text, CliExit::Io, screen));
             }
             // Keep an existing manifest, which belongs to the user or an earlier scenario.
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {
-                screen.info(&Talk::StaysAsItIs.fill(lang, &[("file", name)]));
+                screen.info(&CliMessage::StaysAsItIs.fill(lang, &[("file", name)]));
             }
             Err(error) => {
                 // Roll back, because leftover files would block a retry.
@@ -146,7 +146,7 @@ fn write_all(
 }
 
 fn report_error(error: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
-    screen.error(&format!("{}: {error}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {error}", CliMessage::Error.text(screen.lang)));
     exit
 }
 
@@ -160,7 +160,7 @@ fn scenario_from_session(
 ) -> Result<String, CliExit> {
     let lang = screen.lang;
     if file.split('/').any(|part| part == "..") {
-        return Err(report_error(Talk::NoFolderAbove.text(lang), CliExit::Usage, screen));
+        return Err(report_error(CliMessage::NoFolderAbove.text(lang), CliExit::Usage, screen));
     }
     let saved = crate::cli::read_text_file::read(session).ok();
     let supported = crate::cli::output::newer_format_files::check_session_version(
@@ -170,7 +170,7 @@ fn scenario_from_session(
     supported.map_err(|error| error.report(screen))?;
     let text = saved.and_then(|text| rebase_paths(&text, session, file));
     text.ok_or_else(|| {
-        report_error(&Talk::NoSession.fill(lang, &[("file", session)]), CliExit::Io, screen)
+        report_error(&CliMessage::NoSession.fill(lang, &[("file", session)]), CliExit::Io, screen)
     })
 }
 
@@ -183,7 +183,7 @@ fn read_builtin_scenario(
 ) -> Result<(String, OrderedMap<String, String>), CliExit> {
     let Some(path) = built_in_path(name) else {
         let text = not_found_error(name, screen.lang).0;
-        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
         return Err(CliExit::Io);
     };
     let loaded = load(&[path.as_str()], &Overrides::default(), &embedded_assets::EmbeddedSources);
@@ -227,8 +227,8 @@ fn scenario_from_dump(dump: &str, file: &str, screen: &mut CliScreen) -> Result<
         .and_then(|text| with_field(&text, &["until"], "\"20m\""))
         .and_then(|text| rebase_paths(&text, "dump.ron", file));
     text.ok_or_else(|| {
-        let text = Talk::NoDump.fill(screen.lang, &[("file", dump)]);
-        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        let text = CliMessage::NoDump.fill(screen.lang, &[("file", dump)]);
+        screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
         CliExit::Invalid
     })
 }

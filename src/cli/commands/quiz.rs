@@ -10,7 +10,7 @@ use crate::course::chapter::localized_chapter;
 use crate::course::lesson_progress::{AnswerOutcome, LessonProgress};
 use crate::course::quiz::{Quiz, QuizKind, localized_quiz, of_chapter};
 use crate::course::ron_loader;
-use crate::texts::cli::Help;
+use crate::texts::cli::HelpText;
 use crate::texts::course::CourseMessage;
 use crate::texts::{Key as _, Lang};
 
@@ -25,11 +25,11 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "quiz", alias: "sinama", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Help::Quiz, "[BÖLÜM]").arg(positional(
+    subcommand(lang, names, HelpText::Quiz, "[BÖLÜM]").arg(positional(
         lang,
         "chapter",
         "BÖLÜM",
-        Help::QuizChapter,
+        HelpText::QuizChapter,
     ))
 }
 

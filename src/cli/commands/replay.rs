@@ -12,7 +12,7 @@ use crate::lab::{Checkpoint, DigestDivergence, Run, first_difference};
 use crate::observe::{FactId, Observation, TRACE_SCHEMA, trace_lines};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::verdict::ReplayText;
 use crate::texts::version_compatibility::Compatibility;
 
@@ -40,9 +40,9 @@ struct ReplayArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Help::Replay, "DOSYA")
-        .arg(positional(lang, "file", "DOSYA", Help::Recording).required(true))
-        .arg(flag(lang, "json", None, Help::Json))
+    subcommand(lang, names, HelpText::Replay, "DOSYA")
+        .arg(positional(lang, "file", "DOSYA", HelpText::Recording).required(true))
+        .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -83,7 +83,7 @@ fn replay(args: &ReplayArgs, screen: &mut CliScreen) -> CliExit {
     let recording = match read_recording(&args.file, lang) {
         Ok(recording) => recording,
         Err((text, exit)) => {
-            screen.error(&format!("{}: {text}", Talk::Error.text(lang)));
+            screen.error(&format!("{}: {text}", CliMessage::Error.text(lang)));
             return exit;
         }
     };
@@ -114,7 +114,7 @@ fn replay(args: &ReplayArgs, screen: &mut CliScreen) -> CliExit {
         &mut run,
         None,
         &mut [&mut comparer],
-        &ProgressIndicator::start(Talk::Playing, screen),
+        &ProgressIndicator::start(CliMessage::Running, screen),
     );
     if comparer.events && comparer.mismatch.is_none() && !comparer.expected.is_empty() {
         comparer.mismatch = Some((comparer.expected.pop_front(), None));
@@ -148,13 +148,13 @@ fn read_recording(file: &str, lang: Lang) -> Result<ParsedRecording, (String, Cl
     let bytes = bytes.map_err(|error| {
         let args = [("file", file.to_owned()), ("reason", describe_io_error(&error, lang))];
         let missing = error.kind() == std::io::ErrorKind::NotFound;
-        let key = if missing { Talk::FileNotFound } else { Talk::FileUnreadable };
+        let key = if missing { CliMessage::FileNotFound } else { CliMessage::FileUnreadable };
         (key.fill(lang, &args), CliExit::Io)
     })?;
     let recording = ParsedRecording::parse(&String::from_utf8_lossy(&bytes), lang);
     recording.and_then(|recording| check_trace_versions(recording, lang)).map_err(|reason| {
         let args = [("file", file.to_owned()), ("reason", reason)];
-        (Talk::NoRecording.fill(lang, &args), CliExit::Io)
+        (CliMessage::NoRecording.fill(lang, &args), CliExit::Io)
     })
 }
 

@@ -15,8 +15,8 @@ use crate::kernel::Span;
 use crate::lab::Run;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
-use crate::texts::minor_commands::Commands;
+use crate::texts::cli::{CliMessage, HelpText};
+use crate::texts::minor_commands::MinorCommandText;
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional, subcommand, value_name};
@@ -39,14 +39,14 @@ pub(super) const VERB: SubcommandSpec =
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let junit = Arg::new("junit").long("junit").value_name(value_name(lang, "DOSYA"));
-    subcommand(lang, names, Help::Run, "DOSYA…")
-        .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(1..))
+    subcommand(lang, names, HelpText::Run, "DOSYA…")
+        .arg(positional(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
-        .arg(option(lang, ("trace", "iz"), "DOSYA", Help::Trace))
-        .arg(option(lang, ("record", "kayit"), "DOSYA", Help::Record))
-        .arg(junit.help(Commands::Junit.text(lang)))
-        .arg(flag(lang, "json", None, Help::Json))
+        .arg(option(lang, ("trace", "iz"), "DOSYA", HelpText::Trace))
+        .arg(option(lang, ("record", "kayit"), "DOSYA", HelpText::Record))
+        .arg(junit.help(MinorCommandText::Junit.text(lang)))
+        .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn parse(matches: &ArgMatches) -> RunArgs {
@@ -91,7 +91,7 @@ fn run_with_junit(name: &str, args: &RunArgs, screen: &mut CliScreen) -> Result<
         .unwrap_or_else(|exit| (exit, None));
     let xml = xml.unwrap_or_else(|| junit::run_error_report(&args.files, exit, &screen.errors));
     match file.write_all(xml.as_bytes()).and_then(|()| file.commit()) {
-        Ok(()) => screen.info(&Talk::Wrote.fill(screen.lang, &[("file", name)])),
+        Ok(()) => screen.info(&CliMessage::Wrote.fill(screen.lang, &[("file", name)])),
         // A closed pipe is not an error.
         Err(error) if error.kind() == ErrorKind::BrokenPipe => {}
         Err(error) => return Err(report_write_error(name, &error, screen)),
@@ -119,7 +119,12 @@ fn run_and_report(
         // Repeat the run with the same seed, this time keeping the facts that explain the failure.
         run = start_run(prepared, screen)?;
         run.skip_inspection();
-        advance_run(&mut run, None, &mut [], &ProgressIndicator::start(Talk::Playing, screen));
+        advance_run(
+            &mut run,
+            None,
+            &mut [],
+            &ProgressIndicator::start(CliMessage::Running, screen),
+        );
     }
     let report = run.report();
     if args.json {
@@ -132,7 +137,7 @@ fn run_and_report(
         if let Err(error) = writer.close() {
             return Err(report_write_error(&path, &error, screen));
         }
-        screen.info(&Talk::Wrote.fill(screen.lang, &[("file", path)]));
+        screen.info(&CliMessage::Wrote.fill(screen.lang, &[("file", path)]));
     }
     print_elapsed(
         &run,
@@ -166,7 +171,7 @@ fn run_with_readers(
     for (_, writer) in writers.iter_mut() {
         readers.push(writer);
     }
-    let progress = ProgressIndicator::start(Talk::Playing, screen);
+    let progress = ProgressIndicator::start(CliMessage::Running, screen);
     if narrate {
         let mut narrator = Narrator::new(screen, &prepared.plan);
         readers.push(&mut narrator);
@@ -185,13 +190,13 @@ fn print_elapsed(run: &Run, real: Span, screen: &mut CliScreen) {
     let lang = screen.lang;
     let simulated = number_format::span(lang, run.now().since(SimTime::ZERO));
     let args = [("virtual", simulated), ("real", number_format::span(lang, real))];
-    screen.info(&Talk::Took.fill(lang, &args));
+    screen.info(&CliMessage::Took.fill(lang, &args));
 }
 
 fn report_write_error(path: &str, error: &std::io::Error, screen: &mut CliScreen) -> CliExit {
     let args = [("file", path.to_owned()), ("reason", describe_io_error(error, screen.lang))];
-    let text = Talk::FileUnwritable.fill(screen.lang, &args);
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    let text = CliMessage::FileUnwritable.fill(screen.lang, &args);
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     CliExit::Io
 }
 

@@ -8,7 +8,7 @@ use prova_http::Kubeconfig;
 use serde_json::json;
 
 use crate::lab::Timeline;
-use crate::texts::serve::Serve;
+use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -27,22 +27,23 @@ pub(super) const VERB: SubcommandSpec = SubcommandSpec { name: "serve", alias: "
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let port = Arg::new("port").long("port").value_name("N").value_parser(value_parser!(u16));
-    subcommand(lang, names, Serve::About, "[DOSYA…]")
-        .arg(positional(lang, "files", "DOSYA", Serve::Files).num_args(1..))
+    subcommand(lang, names, ServeCommandText::About, "[DOSYA…]")
+        .arg(positional(lang, "files", "DOSYA", ServeCommandText::Files).num_args(1..))
         .args(boot_served_cluster::scenario_args(lang))
         .arg(speed_arg(lang))
-        .arg(flag(lang, "paused", Some("duraklat"), Serve::Paused))
-        .arg(port.help(Serve::Port.text(lang)))
-        .arg(kubeconfig_arg(lang, Serve::KubeconfigToWrite))
-        .arg(option(lang, ("save", "kaydet"), "DOSYA", Serve::Save))
-        .arg(flag(lang, "json", None, Serve::Json))
+        .arg(flag(lang, "paused", Some("duraklat"), ServeCommandText::Paused))
+        .arg(port.help(ServeCommandText::Port.text(lang)))
+        .arg(kubeconfig_arg(lang, ServeCommandText::KubeconfigToWrite))
+        .arg(option(lang, ("save", "kaydet"), "DOSYA", ServeCommandText::Save))
+        .arg(flag(lang, "json", None, ServeCommandText::Json))
 }
 
 pub(super) fn speed_arg(lang: Lang) -> Arg {
-    option(lang, ("speed", "hiz"), "1|10|max", Serve::Speed).value_parser(str::parse::<Speed>)
+    option(lang, ("speed", "hiz"), "1|10|max", ServeCommandText::Speed)
+        .value_parser(str::parse::<Speed>)
 }
 
-pub(super) fn kubeconfig_arg(lang: Lang, help: Serve) -> Arg {
+pub(super) fn kubeconfig_arg(lang: Lang, help: ServeCommandText) -> Arg {
     Arg::new("kubeconfig")
         .long("kubeconfig")
         .value_name(value_name(lang, "DOSYA"))
@@ -77,7 +78,7 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
     let (mut server, config) =
         TimelineServer::start(port, &timeline, clock, session).map_err(|error| {
             let args = [("port", port.to_string()), ("reason", describe_io_error(&error, lang))];
-            fail(screen, &Serve::CannotListen.fill(lang, &args), CliExit::Io)
+            fail(screen, &ServeCommandText::CannotListen.fill(lang, &args), CliExit::Io)
         })?;
     let shutdown = catch_signals();
     kubeconfig_location::write(&path, &config, lang)
@@ -108,9 +109,9 @@ fn print_connection_info(config: &Kubeconfig, path: &Path, json: bool, screen: &
         });
         screen.line(&ready.to_string());
     } else {
-        screen.info(&Serve::Ready.fill(screen.lang, &[("server", &config.server)]));
+        screen.info(&ServeCommandText::Ready.fill(screen.lang, &[("server", &config.server)]));
         kubeconfig_location::export_commands(path).iter().for_each(|line| screen.line(line));
-        screen.info(Serve::Hints.text(screen.lang));
+        screen.info(ServeCommandText::Hints.text(screen.lang));
     }
     screen.flush();
 }

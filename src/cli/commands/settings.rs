@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 
 use crate::scenario::settings::printed_catalog::{self, UpstreamName};
 use crate::scenario::settings::{SettingInfo, SettingLookupError, find};
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::diagnostics::component_flags::SettingOrigin;
-use crate::texts::settings_command::Listing;
+use crate::texts::settings_command::SettingsCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -26,9 +26,9 @@ struct SettingsArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Listing::About, "[SÜZGEÇ]")
-        .arg(positional(lang, "filter", "SÜZGEÇ", Listing::Filter))
-        .arg(flag(lang, "json", None, Help::Json))
+    subcommand(lang, names, SettingsCommandText::About, "[SÜZGEÇ]")
+        .arg(positional(lang, "filter", "SÜZGEÇ", SettingsCommandText::Filter))
+        .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -61,7 +61,7 @@ fn list_settings(args: &SettingsArgs, screen: &mut CliScreen) -> CliExit {
             ("own", prova_only.to_string()),
             ("version", printed_catalog::version()),
         ];
-        screen.line(&Listing::Summary.fill(screen.lang, &args));
+        screen.line(&SettingsCommandText::Summary.fill(screen.lang, &args));
     }
     CliExit::Success
 }
@@ -100,7 +100,12 @@ fn cells(setting: &SettingInfo, lang: Lang) -> [String; 4] {
 fn print_table(settings: &[SettingInfo], screen: &mut CliScreen) {
     let Some(first) = settings.first() else { return };
     let lang = screen.lang;
-    let head = [Listing::Name, Listing::Default, Listing::Kind, Listing::Source];
+    let head = [
+        SettingsCommandText::Name,
+        SettingsCommandText::Default,
+        SettingsCommandText::Kind,
+        SettingsCommandText::Source,
+    ];
     let head = head.map(|label| label.text(lang).to_owned());
     let rows: Vec<[String; 4]> = settings.iter().map(|setting| cells(setting, lang)).collect();
     let [names, defaults, kinds] = [0, 1, 2].map(|column| {
@@ -115,7 +120,7 @@ fn print_table(settings: &[SettingInfo], screen: &mut CliScreen) {
         screen.line(&line(row));
         let aliases = aliases(setting);
         if !aliases.is_empty() {
-            let also = Listing::Also.fill(lang, &[("names", aliases.join(", "))]);
+            let also = SettingsCommandText::Also.fill(lang, &[("names", aliases.join(", "))]);
             screen.line(&format!("    {}", screen.styled(&also, Paint::Dim)));
         }
     }
@@ -126,7 +131,7 @@ fn print_not_simulated(names: &[UpstreamName], screen: &mut CliScreen) {
     if names.is_empty() {
         return;
     }
-    screen.line(&screen.styled(Listing::NotSimulated.text(screen.lang), Paint::Bold));
+    screen.line(&screen.styled(SettingsCommandText::NotSimulated.text(screen.lang), Paint::Bold));
     let same_group = |prev: &UpstreamName, next: &UpstreamName| {
         (prev.component, prev.origin) == (next.component, next.origin)
     };
@@ -141,10 +146,10 @@ fn print_not_simulated(names: &[UpstreamName], screen: &mut CliScreen) {
 }
 
 fn print_no_matches(filter: &str, screen: &mut CliScreen) {
-    screen.line(&Listing::Nothing.fill(screen.lang, &[("filter", filter)]));
+    screen.line(&SettingsCommandText::Nothing.fill(screen.lang, &[("filter", filter)]));
     if let Err(SettingLookupError::Unknown(similar)) = find(filter)
         && !similar.is_empty()
     {
-        screen.line(&Talk::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]));
+        screen.line(&CliMessage::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]));
     }
 }

@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::Span;
 use crate::scenario::limits::SEEDS;
 use crate::storm::{self, KINDS, Storm, StormSeedResult};
-use crate::texts::cli::{Help, Talk};
-use crate::texts::storm::Storms;
+use crate::texts::cli::{CliMessage, HelpText};
+use crate::texts::storm::StormText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -49,21 +49,21 @@ fn kind_names() -> String {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let help = format!("{}: {}", Storms::KindHelp.text(lang), kind_names());
-    let kind = positional(lang, "kind", "AD", Storms::KindHelp).help(help);
+    let help = format!("{}: {}", StormText::KindHelp.text(lang), kind_names());
+    let kind = positional(lang, "kind", "AD", StormText::KindHelp).help(help);
     let bug = shared_options::override_args(lang).into_iter().filter(|arg| arg.get_id() == "bug");
     let job_args = [
-        number(lang, ("runs", "kosu"), Storms::RunsHelp),
-        number(lang, ("seed", "tohum"), Storms::SeedHelp),
-        option(lang, ("time", "sure"), "60s", Storms::TimeHelp),
+        number(lang, ("runs", "kosu"), StormText::RunsHelp),
+        number(lang, ("seed", "tohum"), StormText::SeedHelp),
+        option(lang, ("time", "sure"), "60s", StormText::TimeHelp),
     ];
-    subcommand(lang, names, Storms::About, "AD")
+    subcommand(lang, names, StormText::About, "AD")
         .arg(kind)
         .args(job_args.into_iter().chain(bug))
-        .arg(option(lang, ("out", "cikti"), "KLASÖR", Storms::OutHelp))
+        .arg(option(lang, ("out", "cikti"), "KLASÖR", StormText::OutHelp))
         .args(shards::args(lang))
-        .arg(number(lang, ("threads", "iplik"), Help::Threads))
-        .arg(flag(lang, "json", None, Help::Json).conflicts_with("shard"))
+        .arg(number(lang, ("threads", "iplik"), HelpText::Threads))
+        .arg(flag(lang, "json", None, HelpText::Json).conflicts_with("shard"))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -80,7 +80,7 @@ fn run_and_report(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExi
             let results = workers::run_seeds(&storm, &job.description, (seeds, threads), screen);
             results.map_err(|reason| {
                 report_error(
-                    &Talk::CannotBuild.fill(screen.lang, &[("reason", reason)]),
+                    &CliMessage::CannotBuild.fill(screen.lang, &[("reason", reason)]),
                     CliExit::Invalid,
                     screen,
                 )
@@ -125,21 +125,21 @@ fn parse_job(
         let has_job_options =
             ["runs", "seed", "time", "bug"].iter().any(|id| matches.contains_id(id));
         let is_merge_alone = matches.contains_id("merge") && !has_job_options;
-        let missing = || Storms::NoKind.fill(lang, &[("names", kind_names())]);
+        let missing = || StormText::NoKind.fill(lang, &[("names", kind_names())]);
         return is_merge_alone.then_some(None).ok_or_else(missing);
     };
-    let unknown = || Storms::BadKind.fill(lang, &[("word", &text), ("names", &kind_names())]);
+    let unknown = || StormText::BadKind.fill(lang, &[("word", &text), ("names", &kind_names())]);
     let kind = storm::find_kind(&text).ok_or_else(unknown)?;
     let first = shared_options::integer(matches, "seed").unwrap_or(1);
     let runs = shared_options::integer(matches, "runs").unwrap_or(DEFAULT_RUNS);
     let last =
         runs.checked_sub(1).filter(|_| runs <= SEEDS).and_then(|more| first.checked_add(more));
     let max = number_format::count(lang, SEEDS);
-    let last = last.ok_or_else(|| Storms::BadRuns.fill(lang, &[("most", max)]))?;
+    let last = last.ok_or_else(|| StormText::BadRuns.fill(lang, &[("most", max)]))?;
     let time = shared_options::text(matches, "time").map_or(Ok(kind.time), |text| {
         let time = text.parse().ok().filter(|time| (Span::secs(1)..=MAX_TIME).contains(time));
         time.ok_or_else(|| {
-            Storms::BadTime.fill(lang, &[("word", text), ("most", MAX_TIME.to_string())])
+            StormText::BadTime.fill(lang, &[("word", text), ("most", MAX_TIME.to_string())])
         })
     })?;
     let bugs = shared_options::texts(matches, "bug");
@@ -159,10 +159,10 @@ fn check_bugs(kind: &str, bugs: &[String], lang: Lang) -> Result<(), String> {
     if let Some(first) = etcd_bugs.next()
         && let Some(second) = etcd_bugs.find(|name| *name != first)
     {
-        return Err(Storms::TwoBugs.fill(lang, &[("first", first), ("second", second)]));
+        return Err(StormText::TwoBugs.fill(lang, &[("first", first), ("second", second)]));
     }
     match bugs.iter().find(|name| kind == "etcd" && sets(name, "kube-")) {
-        Some(name) => Err(Storms::BugOfKubernetes.fill(lang, &[("name", name)])),
+        Some(name) => Err(StormText::BugOfKubernetes.fill(lang, &[("name", name)])),
         None => Ok(()),
     }
 }
@@ -184,7 +184,7 @@ impl StormParameters {
         let kind = storm::find_kind(&self.kind).filter(|_| self.time_ms <= MAX_TIME.as_millis());
         let (kind, bugs) = kind.zip(bugs).ok_or_else(|| {
             report_error(
-                &Storms::Unknown.fill(screen.lang, &[("word", &self.kind)]),
+                &StormText::Unknown.fill(screen.lang, &[("word", &self.kind)]),
                 CliExit::Io,
                 screen,
             )
@@ -202,7 +202,7 @@ fn shrink(
 ) -> Result<ShrunkViolation, CliExit> {
     let (lang, command) = (screen.lang, job.description.command(seed, 1));
     let Some(example) = workers::shrink(storm, (seed, &command), screen) else {
-        let text = Storms::NotRepeated.fill(lang, &[("seed", seed.to_string())]);
+        let text = StormText::NotRepeated.fill(lang, &[("seed", seed.to_string())]);
         return Err(report_error(&text, CliExit::Mismatch, screen));
     };
     let text = example.scenario(&command, lang);
@@ -210,8 +210,8 @@ fn shrink(
     let file = path.display().to_string();
     if let Err(error) = atomic_write::replace(&path, text.as_bytes()) {
         let args = [("file", file), ("reason", io_error_messages::describe_io_error(&error, lang))];
-        let repeat = Storms::Repeat.fill(lang, &[("command", command)]);
-        let text = format!("{}\n  {repeat}", Storms::CannotWrite.fill(lang, &args));
+        let repeat = StormText::Repeat.fill(lang, &[("command", command)]);
+        let text = format!("{}\n  {repeat}", StormText::CannotWrite.fill(lang, &args));
         return Err(report_error(&text, CliExit::Io, screen));
     }
     Ok(ShrunkViolation { seed, example, file })
@@ -233,6 +233,6 @@ fn unused_path(folder: &Path, stem: &str, text: &str) -> PathBuf {
 }
 
 fn report_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     exit
 }

@@ -19,10 +19,10 @@ use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::escaping::shell_quote;
-use crate::texts::shards::Shards;
-use crate::texts::sweep_plots::Plots;
+use crate::texts::shards::ShardText;
+use crate::texts::sweep_plots::SweepPlotText;
 use crate::texts::verdict::SweepText;
 
 use super::SubcommandSpec;
@@ -74,32 +74,32 @@ enum SweepFormat {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let measures: Vec<&str> = MEASURES.iter().map(|measure| measure.name).collect();
-    subcommand(lang, names, Help::Sweep, "DOSYA")
-        .after_help(Help::Measures.fill(lang, &[("names", measures.join(", "))]))
+    subcommand(lang, names, HelpText::Sweep, "DOSYA")
+        .after_help(HelpText::Measures.fill(lang, &[("names", measures.join(", "))]))
         .arg(
-            positional(lang, "files", "DOSYA", Help::Files)
+            positional(lang, "files", "DOSYA", HelpText::Files)
                 .num_args(1..)
                 .required_unless_present_any(["kustomize", "merge", "plot"]),
         )
-        .arg(option(lang, ("seeds", "tohumlar"), "1..1000", Help::Seeds))
-        .arg(repeatable(lang, ("measure", "olcu"), "AD", Help::Measure))
+        .arg(option(lang, ("seeds", "tohumlar"), "1..1000", HelpText::Seeds))
+        .arg(repeatable(lang, ("measure", "olcu"), "AD", HelpText::Measure))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
         .arg(
-            repeatable(lang, ("vary", "degistir"), "AD=DEĞER", Plots::VaryHelp)
+            repeatable(lang, ("vary", "degistir"), "AD=DEĞER", SweepPlotText::VaryHelp)
                 .allow_hyphen_values(true),
         )
-        .arg(option(lang, ("plot", "ciz"), "DOSYA.svg", Plots::PlotHelp).num_args(0..=1))
+        .arg(option(lang, ("plot", "ciz"), "DOSYA.svg", SweepPlotText::PlotHelp).num_args(0..=1))
         .args(shards::args(lang))
         .arg(
-            option(lang, ("out", "cikti"), "KLASÖR", Shards::OutHelp)
+            option(lang, ("out", "cikti"), "KLASÖR", ShardText::OutHelp)
                 .requires("shard")
                 .conflicts_with("merge"),
         )
-        .arg(number(lang, ("threads", "iplik"), Help::Threads))
-        .arg(flag(lang, "json", None, Help::Json))
-        .arg(flag(lang, "shrink", Some("kucult"), Help::Shrink).conflicts_with("csv"))
-        .arg(flag(lang, "csv", None, Help::Csv).conflicts_with("json"))
+        .arg(number(lang, ("threads", "iplik"), HelpText::Threads))
+        .arg(flag(lang, "json", None, HelpText::Json))
+        .arg(flag(lang, "shrink", Some("kucult"), HelpText::Shrink).conflicts_with("csv"))
+        .arg(flag(lang, "csv", None, HelpText::Csv).conflicts_with("json"))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -141,16 +141,19 @@ fn validate_args(args: &SweepArgs, matches: &ArgMatches, lang: Lang) -> Option<S
     let is_svg = |name: &str| name == "-" || name.to_ascii_lowercase().ends_with(".svg");
     let is_given = |name: &&&str| matches.value_source(name) == Some(ValueSource::CommandLine);
     if let Some(name) = args.svg.as_deref().filter(|name| !is_svg(name)) {
-        Some(Plots::NotSvg.fill(lang, &[("word", name)]))
+        Some(SweepPlotText::NotSvg.fill(lang, &[("word", name)]))
     } else if args.terminal_plot && args.format != SweepFormat::Text {
-        Some(Plots::NeedsFile.text(lang).to_owned())
+        Some(SweepPlotText::NeedsFile.text(lang).to_owned())
     } else if !args.files.is_empty() {
         None
     } else if matches.contains_id("merge") {
         let name = JOB_OPTIONS.iter().find(is_given)?;
-        Some(Plots::NeedsInput.fill(lang, &[("option", format!("--{name}"))]))
+        Some(SweepPlotText::NeedsInput.fill(lang, &[("option", format!("--{name}"))]))
     } else {
-        Some(Talk::Missing.fill(lang, &[("word", format!("<{}>...", value_name(lang, "DOSYA")))]))
+        Some(
+            CliMessage::Missing
+                .fill(lang, &[("word", format!("<{}>...", value_name(lang, "DOSYA")))]),
+        )
     }
 }
 
@@ -204,7 +207,7 @@ fn run_shard(
     options.extend(args.svg.iter().map(|name| format!(" --plot {}", shell_quote(name))));
     if exit == CliExit::Success && !options.is_empty() {
         let params = [("verb", VERB.name), ("folder", target.1), ("options", &options)];
-        screen.info(&Shards::ShownByMerge.fill(screen.lang, &params));
+        screen.info(&ShardText::ShownByMerge.fill(screen.lang, &params));
     }
     Ok(exit)
 }
@@ -323,20 +326,20 @@ fn report(
 
 fn report_build_error(reason: String, screen: &mut CliScreen) -> CliExit {
     report_error(
-        &Talk::CannotBuild.fill(screen.lang, &[("reason", reason)]),
+        &CliMessage::CannotBuild.fill(screen.lang, &[("reason", reason)]),
         CliExit::Invalid,
         screen,
     )
 }
 
 fn report_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     exit
 }
 
 /// Parses `1..1000`, `1..=1000` or a single seed.
 fn parse_seeds(text: &str, lang: Lang) -> Result<RangeInclusive<u64>, String> {
-    let bad = || Talk::BadSeeds.fill(lang, &[("word", text)]);
+    let bad = || CliMessage::BadSeeds.fill(lang, &[("word", text)]);
     let number = |text: &str| text.trim().parse::<u64>().map_err(|_| bad());
     let (first, last) = match text.split_once("..") {
         Some((first, last)) => (number(first)?, number(last.trim_start_matches('='))?),
@@ -347,7 +350,7 @@ fn parse_seeds(text: &str, lang: Lang) -> Result<RangeInclusive<u64>, String> {
     }
     if last - first >= MAX_SEEDS {
         return Err(
-            Talk::TooManySeeds.fill(lang, &[("most", number_format::count(lang, MAX_SEEDS))])
+            CliMessage::TooManySeeds.fill(lang, &[("most", number_format::count(lang, MAX_SEEDS))])
         );
     }
     Ok(first..=last)
@@ -359,12 +362,12 @@ fn resolve_measures(names: &[String], lang: Lang) -> Result<Vec<&'static SweepMe
     }
     let find = |name: &String| {
         measure(name).ok_or_else(|| {
-            let mut text = Talk::UnknownMeasure.fill(lang, &[("word", name)]);
+            let mut text = CliMessage::UnknownMeasure.fill(lang, &[("word", name)]);
             let mut similar = nearest(name, MEASURES.iter().map(|measure| measure.name));
             if similar.is_empty() {
                 similar = MEASURES.iter().map(|measure| measure.name.to_owned()).collect();
             }
-            let hint = Talk::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
+            let hint = CliMessage::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
             text.push_str(&format!("\n  {hint}"));
             text
         })
@@ -384,7 +387,7 @@ fn run_seeds(
     let target =
         if is_visible { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
     let bar = ProgressBar::with_draw_target(Some(count), target);
-    if let Ok(style) = ProgressStyle::with_template(Talk::Progress.text(screen.lang)) {
+    if let Ok(style) = ProgressStyle::with_template(CliMessage::Progress.text(screen.lang)) {
         bar.set_style(style);
     }
     bar.set_message("0");

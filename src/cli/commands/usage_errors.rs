@@ -4,9 +4,9 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::escaping::shell_quote;
-use crate::texts::minor_commands::Commands;
+use crate::texts::minor_commands::MinorCommandText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::built_in_names;
@@ -23,13 +23,14 @@ pub(in crate::cli) fn report_clap_error(
         screen.write(&error.to_string());
         return screen.finish(CliExit::Success);
     }
-    let mut lines = vec![format!("{}: {}", Talk::Error.text(lang), error_message(error, lang))];
+    let mut lines =
+        vec![format!("{}: {}", CliMessage::Error.text(lang), error_message(error, lang))];
     match apply_hint(error, args, lang) {
         Some(hint) => lines.push(format!("  {hint}")),
         None => lines.extend(hints(error, lang)),
     }
     let command = find_subcommand(args).map(|name| format!("{name} ")).unwrap_or_default();
-    lines.push(format!("  {}", Talk::SeeHelp.fill(lang, &[("command", command)])));
+    lines.push(format!("  {}", CliMessage::SeeHelp.fill(lang, &[("command", command)])));
     print_stderr(&lines.join("\n"));
     CliExit::Usage
 }
@@ -53,26 +54,25 @@ fn error_message(error: &clap::Error, lang: Lang) -> String {
     let context = |kind: ContextKind| context_text(error, kind).unwrap_or_default();
     let (option, value) = (context(ContextKind::InvalidArg), context(ContextKind::InvalidValue));
     match error.kind() {
-        ErrorKind::UnknownArgument => Talk::UnknownArgument.fill(lang, &[("word", option)]),
-        ErrorKind::InvalidSubcommand => {
-            Talk::UnknownCommand.fill(lang, &[("word", context(ContextKind::InvalidSubcommand))])
-        }
+        ErrorKind::UnknownArgument => CliMessage::UnknownArgument.fill(lang, &[("word", option)]),
+        ErrorKind::InvalidSubcommand => CliMessage::UnknownCommand
+            .fill(lang, &[("word", context(ContextKind::InvalidSubcommand))]),
         ErrorKind::InvalidValue | ErrorKind::ValueValidation if !value.is_empty() => {
-            Talk::BadValue.fill(lang, &[("option", option), ("word", value)])
+            CliMessage::BadValue.fill(lang, &[("option", option), ("word", value)])
         }
         ErrorKind::MissingRequiredArgument | ErrorKind::InvalidValue => {
-            Talk::Missing.fill(lang, &[("word", option)])
+            CliMessage::Missing.fill(lang, &[("word", option)])
         }
         ErrorKind::ArgumentConflict => {
             let other = context(ContextKind::PriorArg);
             if other == option {
-                return Talk::Twice.fill(lang, &[("option", option)]);
+                return CliMessage::Twice.fill(lang, &[("option", option)]);
             }
-            Talk::Conflict.fill(lang, &[("word", option), ("other", other)])
+            CliMessage::Conflict.fill(lang, &[("word", option), ("other", other)])
         }
         // No other command takes a fixed number of values.
-        ErrorKind::WrongNumberOfValues => Commands::CompareNeedsTwo.text(lang).to_owned(),
-        _ => Talk::BadUsage.text(lang).to_owned(),
+        ErrorKind::WrongNumberOfValues => MinorCommandText::CompareNeedsTwo.text(lang).to_owned(),
+        _ => CliMessage::BadUsage.text(lang).to_owned(),
     }
 }
 
@@ -99,7 +99,7 @@ fn apply_hint(error: &clap::Error, args: &[String], lang: Lang) -> Option<String
         }
     }
     let files = if files.is_empty() { "shop.yaml".to_owned() } else { files.join(" ") };
-    Some(Commands::ApplyHint.fill(lang, &[("files", files)]))
+    Some(MinorCommandText::ApplyHint.fill(lang, &[("files", files)]))
 }
 
 /// Suggests similar arguments, and `prova run` for a file given without a subcommand.
@@ -111,9 +111,9 @@ fn hints(error: &clap::Error, lang: Lang) -> Vec<String> {
         kinds.into_iter().flat_map(|kind| context_values(error, kind)).collect();
     let names = if lang == Lang::En { english_suggestions(names) } else { names };
     if matches!(context_text(error, ContextKind::InvalidArg).as_deref(), Some("-o" | "--output")) {
-        hints.push(format!("  {}", Commands::OutputHint.text(lang)));
+        hints.push(format!("  {}", MinorCommandText::OutputHint.text(lang)));
     } else if !names.is_empty() {
-        let line = Talk::DidYouMean.fill(lang, &[("names", names.join(", "))]);
+        let line = CliMessage::DidYouMean.fill(lang, &[("names", names.join(", "))]);
         hints.push(format!("  {line}"));
     }
     if let Some(arg) = context_text(error, ContextKind::InvalidSubcommand)
@@ -122,7 +122,7 @@ fn hints(error: &clap::Error, lang: Lang) -> Vec<String> {
             || arg.contains(std::path::is_separator)
             || std::path::Path::new(&arg).exists())
     {
-        hints.push(format!("  {}", Talk::RunFile.fill(lang, &[("word", arg)])));
+        hints.push(format!("  {}", CliMessage::RunFile.fill(lang, &[("word", arg)])));
     }
     hints
 }

@@ -3,7 +3,7 @@
 use clap::ArgMatches;
 
 use crate::texts::Lang;
-use crate::texts::minor_commands::Commands;
+use crate::texts::minor_commands::MinorCommandText;
 
 use super::{SubcommandSpec, command_tree};
 use crate::cli::clap_command_tree::subcommand;
@@ -14,7 +14,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "version", alias: "surum", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, Commands::Version, "")
+    subcommand(lang, names, MinorCommandText::Version, "")
 }
 
 fn run(_: &ArgMatches, screen: &mut CliScreen) -> CliExit {

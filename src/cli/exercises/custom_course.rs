@@ -5,7 +5,7 @@ use std::path::Path;
 use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
 use crate::texts::Key as _;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::course::CourseMessage;
 
 use crate::cli::exit_codes::CliExit;
@@ -31,7 +31,7 @@ pub(in crate::cli) fn open(folder: &str, screen: &mut CliScreen) -> Result<(), C
         let args =
             [("folder", folder.to_owned()), ("places", embedded_assets::COURSE_DIRS.join(", "))];
         let text = CourseMessage::NoCourse.fill(screen.lang, &args);
-        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
         return Err(CliExit::Io);
     }
     embedded_assets::set_custom_course(texts);

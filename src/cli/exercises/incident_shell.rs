@@ -15,8 +15,8 @@ use crate::course::{Exercise, Submission, load_submission, ron_loader};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{KubectlSession, RunOptions, Timeline};
 use crate::texts::Key as _;
-use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::incidents::Incidents;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
+use crate::texts::incidents::IncidentText;
 
 use crate::cli::exercises::learn_subcommands::report_invalid_exercise;
 use crate::cli::exercises::learner_workspace;
@@ -61,7 +61,7 @@ impl<'e> ExerciseCluster<'e> {
         let plan = match &loaded.value {
             Some(Submission::Scenario(scenario)) => &scenario.0,
             Some(Submission::Answers(_)) => {
-                let text = Incidents::NoCluster.fill(lang, &[("id", &exercise.id)]);
+                let text = IncidentText::NoCluster.fill(lang, &[("id", &exercise.id)]);
                 return Err(fail(screen, &text, CliExit::Usage));
             }
             None => {
@@ -96,7 +96,7 @@ impl<'e> ExerciseCluster<'e> {
             return Ok(true);
         };
         let args = [("file", file), ("own", copy)];
-        fail(screen, &Incidents::OtherWindow.fill(screen.lang, &args), CliExit::Io);
+        fail(screen, &IncidentText::OtherWindow.fill(screen.lang, &args), CliExit::Io);
         Ok(false)
     }
 }
@@ -232,7 +232,7 @@ pub(in crate::cli) fn run_line(
 pub(in crate::cli) fn serve(exercise: &Exercise, screen: &mut CliScreen) -> Result<(), CliExit> {
     let lang = screen.lang;
     if exercise.incident.is_none() {
-        let text = Incidents::NoIncident.fill(lang, &[("id", &exercise.id)]);
+        let text = IncidentText::NoIncident.fill(lang, &[("id", &exercise.id)]);
         return Err(fail(screen, &text, CliExit::Usage));
     }
     let path = kubeconfig_location::destination(kubeconfig_location::DEFAULT_PATH, lang)
@@ -244,7 +244,8 @@ pub(in crate::cli) fn serve(exercise: &Exercise, screen: &mut CliScreen) -> Resu
         .map_err(|error| {
             fail(
                 screen,
-                &Kubectl::CannotListen.fill(lang, &[("reason", describe_io_error(&error, lang))]),
+                &KubectlPromptText::CannotListen
+                    .fill(lang, &[("reason", describe_io_error(&error, lang))]),
                 CliExit::Io,
             )
         })?;
@@ -253,7 +254,7 @@ pub(in crate::cli) fn serve(exercise: &Exercise, screen: &mut CliScreen) -> Resu
         .map_err(|error| fail(screen, &error, CliExit::Io))?;
     kubeconfig_location::export_commands(&path).iter().for_each(|line| screen.line(line));
     screen.flush();
-    screen.info(&Incidents::Served.fill(lang, &[("file", exercise.desk_file())]));
+    screen.info(&IncidentText::Served.fill(lang, &[("file", exercise.desk_file())]));
     while !shutdown.load(Ordering::SeqCst) {
         server.wait();
         server.clock.tick(&mut cluster.timeline);

@@ -11,9 +11,9 @@ use crate::course::{grade_extra_seeds, grade_submission, load_submission, ron_lo
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::CourseMessage;
-use crate::texts::incidents::Incidents;
+use crate::texts::incidents::IncidentText;
 
-use crate::texts::learn_line_mode::Learn;
+use crate::texts::learn_line_mode::LineModeText;
 
 use crate::cli::exercises::print_verdict::{
     print_debrief, print_exercise_verdict, print_seed_results,
@@ -159,7 +159,7 @@ pub(in crate::cli) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
     let handouts: Vec<String> =
         exercise.handouts().into_iter().skip(files.len()).map(|handout| handout.0).collect();
     if !handouts.is_empty() {
-        screen.line(&Incidents::ToRead.fill(lang, &[("files", handouts.join(", "))]));
+        screen.line(&IncidentText::ToRead.fill(lang, &[("files", handouts.join(", "))]));
     }
     screen.line("");
 }
@@ -238,8 +238,11 @@ pub(in crate::cli) fn grade_and_save(
         }
     }
     if !solved {
-        let tip =
-            if options.line_mode { Learn::HintHere.pair() } else { CourseMessage::HintHow.pair() };
+        let tip = if options.line_mode {
+            LineModeText::HintHere.pair()
+        } else {
+            CourseMessage::HintHow.pair()
+        };
         screen.line(&tip.fill(lang, &[("id", exercise.id.as_str())]));
     }
     learner_workspace::save_record(progress, &exercise.id).map_err(|error| error.report(screen))?;

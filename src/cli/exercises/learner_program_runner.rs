@@ -13,7 +13,7 @@ use crate::course::exercise_schema::Exercise;
 use crate::course::learner_program::{ProgramRole, run_with_program};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::learner_program::LearnerProgramMessage;
 
 use crate::cli::exercises::grade_workspace::CLASS_ENV_VAR;
@@ -40,7 +40,7 @@ pub(in crate::cli) fn run_with_messages(
     screen.line(&LearnerProgramMessage::Builds.fill(lang, &[("file", source.as_str())]));
     screen.flush();
     build_and_run(exercise, part, lang).map_err(|(text, exit)| {
-        screen.error(&format!("{}: {text}", Talk::Error.text(lang)));
+        screen.error(&format!("{}: {text}", CliMessage::Error.text(lang)));
         exit
     })?;
     screen.line(&LearnerProgramMessage::Wrote.fill(lang, &[("file", exercise.desk_file())]));

@@ -11,7 +11,7 @@ use crate::dashboard::key_bindings_parser;
 use crate::scenario::render_diagnostics::in_one_line;
 use crate::scenario::source::Sources;
 use crate::texts::Key as _;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::course::CourseMessage;
 
 use crate::cli::exercises::user_data;
@@ -230,7 +230,7 @@ pub(in crate::cli) fn load_keymap(screen: &mut CliScreen) -> (Keymap, Option<Str
     let first =
         loaded.diagnostics.first().map(|diagnostic| in_one_line(diagnostic, &loaded.files, lang));
     let args = [("file", KEYS_FILE.to_owned()), ("why", first.unwrap_or_default())];
-    (Keymap::default(), Some(Talk::DefaultKeys.fill(lang, &args)))
+    (Keymap::default(), Some(CliMessage::DefaultKeys.fill(lang, &args)))
 }
 
 /// Updates the progress file under the lock, so that concurrent processes do not overwrite each other's

@@ -14,8 +14,8 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::CourseMessage;
 use crate::texts::fold;
-use crate::texts::incidents::Incidents;
-use crate::texts::learn_line_mode::Learn;
+use crate::texts::incidents::IncidentText;
+use crate::texts::learn_line_mode::LineModeText;
 use crate::texts::learner_program::LearnerProgramMessage;
 
 use crate::cli::exercises::incident_shell;
@@ -45,30 +45,30 @@ struct LineCommand {
     /// The single-letter shortcuts. The first is the one displayed.
     shortcuts: &'static [&'static str],
     /// The command's name, which is accepted in both languages.
-    word: Learn,
-    help: Learn,
+    word: LineModeText,
+    help: LineModeText,
 }
 
 const fn command(
     action: LineAction,
     shortcuts: &'static [&'static str],
-    word: Learn,
-    help: Learn,
+    word: LineModeText,
+    help: LineModeText,
 ) -> LineCommand {
     LineCommand { action, shortcuts, word, help }
 }
 
 /// All commands, in the order of the help.
 const COMMANDS: [LineCommand; 9] = [
-    command(LineAction::Hint, &["h"], Learn::HintWord, Learn::HintHelp),
-    command(LineAction::Task, &["t", "g"], Learn::TaskWord, Learn::TaskHelp),
-    command(LineAction::Verdict, &["v"], Learn::VerdictWord, Learn::VerdictHelp),
-    command(LineAction::Next, &["n"], Learn::NextWord, Learn::NextHelp),
-    command(LineAction::List, &["l"], Learn::ListWord, Learn::ListHelp),
-    command(LineAction::Solution, &["s"], Learn::SolutionWord, Learn::SolutionHelp),
-    command(LineAction::Reset, &["r"], Learn::ResetWord, Learn::ResetHelp),
-    command(LineAction::Help, &["?"], Learn::HelpWord, Learn::HelpHelp),
-    command(LineAction::Quit, &["q"], Learn::QuitWord, Learn::QuitHelp),
+    command(LineAction::Hint, &["h"], LineModeText::HintWord, LineModeText::HintHelp),
+    command(LineAction::Task, &["t", "g"], LineModeText::TaskWord, LineModeText::TaskHelp),
+    command(LineAction::Verdict, &["v"], LineModeText::VerdictWord, LineModeText::VerdictHelp),
+    command(LineAction::Next, &["n"], LineModeText::NextWord, LineModeText::NextHelp),
+    command(LineAction::List, &["l"], LineModeText::ListWord, LineModeText::ListHelp),
+    command(LineAction::Solution, &["s"], LineModeText::SolutionWord, LineModeText::SolutionHelp),
+    command(LineAction::Reset, &["r"], LineModeText::ResetWord, LineModeText::ResetHelp),
+    command(LineAction::Help, &["?"], LineModeText::HelpWord, LineModeText::HelpHelp),
+    command(LineAction::Quit, &["q"], LineModeText::QuitWord, LineModeText::QuitHelp),
 ];
 
 /// Parses an input line. An empty line requests the verdict.
@@ -77,8 +77,9 @@ fn parse_action(line: &str) -> Option<LineAction> {
     if input.is_empty() || input == "check" {
         return Some(LineAction::Verdict);
     }
-    let matches_word =
-        |word: Learn| [Lang::Tr, Lang::En].iter().any(|lang| fold(word.text(*lang)) == input);
+    let matches_word = |word: LineModeText| {
+        [Lang::Tr, Lang::En].iter().any(|lang| fold(word.text(*lang)) == input)
+    };
     let is_match = |command: &&LineCommand| {
         command.shortcuts.contains(&input.as_str()) || matches_word(command.word)
     };
@@ -187,7 +188,7 @@ impl<'p> LineModeSession<'p> {
                 Some(format!("{} {}", command.shortcuts.first()?, command.word.text(screen.lang)))
             });
             let args = [("commands", usage.collect::<Vec<String>>().join(" · "))];
-            screen.error(&Learn::NotKnown.fill(screen.lang, &args));
+            screen.error(&LineModeText::NotKnown.fill(screen.lang, &args));
             return Ok(false);
         };
         match action {
@@ -202,7 +203,12 @@ impl<'p> LineModeSession<'p> {
             LineAction::Reset => {
                 self.confirm_reset = true;
                 let args = [("file", self.exercise.learner_paths().join(", "))];
-                screen.write_wrapped("", &Learn::Sure.fill(screen.lang, &args), Paint::Plain, 2);
+                screen.write_wrapped(
+                    "",
+                    &LineModeText::Sure.fill(screen.lang, &args),
+                    Paint::Plain,
+                    2,
+                );
             }
             LineAction::Solution => {
                 learn_subcommands::print_solution(&self.exercise, self.progress, screen);
@@ -219,8 +225,8 @@ impl<'p> LineModeSession<'p> {
         // Opening an exercise does not count as an attempt.
         self.last_graded = watcher::file_stamp(&self.exercise);
         if self.exercise.incident.is_some() {
-            screen.line(Incidents::AtPrompt.text(screen.lang));
-            screen.line(Incidents::InLines.text(screen.lang));
+            screen.line(IncidentText::AtPrompt.text(screen.lang));
+            screen.line(IncidentText::InLines.text(screen.lang));
             self.exit = CliExit::Failed;
         }
         if self.exercise.incident.is_none() || learner_workspace::is_edited(&self.exercise) {
@@ -241,7 +247,7 @@ impl<'p> LineModeSession<'p> {
             learn_subcommands::grade_and_save(&self.exercise, self.progress, options, screen)?;
         if self.exit == CliExit::Success {
             let text = match next_open(&self.exercise.id, self.progress) {
-                Some(id) => Learn::NextOffer.fill(screen.lang, &[("id", id)]),
+                Some(id) => LineModeText::NextOffer.fill(screen.lang, &[("id", id)]),
                 None => CourseMessage::AllDone.text(screen.lang).to_owned(),
             };
             screen.line(&text);
@@ -253,7 +259,7 @@ impl<'p> LineModeSession<'p> {
         let Some(id) = next_open(&self.exercise.id, self.progress) else {
             let is_open = self.progress.state(&self.exercise.id) != ExerciseState::Done;
             let text = if is_open {
-                Learn::NoOther.text(screen.lang)
+                LineModeText::NoOther.text(screen.lang)
             } else {
                 CourseMessage::AllDone.text(screen.lang)
             };

@@ -4,8 +4,8 @@ use crate::course::exercise_attempt::MORE_SEEDS;
 use crate::course::{CheckResult, Exercise, GradeReport};
 use crate::texts::Key as _;
 use crate::texts::course::CourseMessage;
-use crate::texts::dashboard::exercise_panel::Task;
-use crate::texts::incidents::Incidents;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::texts::incidents::IncidentText;
 
 use crate::cli::number_format;
 use crate::cli::output::console::{CliScreen, Paint};
@@ -14,7 +14,10 @@ use crate::cli::output::console::{CliScreen, Paint};
 pub(super) fn print_debrief(exercise: &Exercise, verdict: &GradeReport, screen: &mut CliScreen) {
     let lang = screen.lang;
     let (explanation, real) = (verdict.why(exercise, lang), exercise.debrief.real.text(lang));
-    for (key, text) in [(Task::WhyItWorked, explanation.as_str()), (Task::InRealClusters, real)] {
+    for (key, text) in [
+        (ExercisePanelText::WhyItWorked, explanation.as_str()),
+        (ExercisePanelText::InRealClusters, real),
+    ] {
         let head = screen.styled(key.text(lang), Paint::Bold);
         screen.line(&format!("  {head}"));
         screen.write_wrapped("    ", text, Paint::Plain, 4);
@@ -71,9 +74,9 @@ pub(super) fn print_exercise_verdict(
     let failed_at = verdict.lines.iter().filter(|line| !line.held).find_map(|line| line.at);
     if exercise.has_hidden_scenario() {
         let key = if exercise.incident.is_some() {
-            Incidents::FromShell
+            IncidentText::FromShell
         } else {
-            Incidents::LookWithKubectl
+            IncidentText::InspectHint
         };
         let is_at_prompt = line_mode && exercise.incident.is_some();
         if !verdict.passed() && !is_at_prompt {
@@ -105,7 +108,7 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
         return;
     }
     if let Some(case) = &line.case {
-        detail(Task::InCase.fill(lang, &[("case", case)]));
+        detail(ExercisePanelText::InCase.fill(lang, &[("case", case)]));
     }
     match line.at {
         Some(at) => {

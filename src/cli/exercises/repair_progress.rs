@@ -14,7 +14,7 @@ use crate::kernel::OrderedMap;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::CourseMessage;
-use crate::texts::learn_line_mode::Learn;
+use crate::texts::learn_line_mode::LineModeText;
 
 use crate::cli::exercises::learn_subcommands::state_label;
 use crate::cli::exercises::learner_workspace::{self, PROGRESS_FILE};
@@ -81,7 +81,7 @@ pub(in crate::cli) fn repair(screen: &mut CliScreen) -> Result<CliExit, CliExit>
         learner_workspace::load_or_recover().map_err(|error| error.report(screen))?;
     if let Some(backup) = backup {
         screen.error(
-            &Learn::Aside.fill(lang, &[("file", PROGRESS_FILE), ("aside", backup.as_str())]),
+            &LineModeText::Aside.fill(lang, &[("file", PROGRESS_FILE), ("aside", backup.as_str())]),
         );
     }
     let mut repaired = RepairedProgress { progress, ..RepairedProgress::default() };
@@ -156,11 +156,11 @@ fn print_summary(repaired: &RepairedProgress, existing: &LearnerProgress, screen
     for (id, origin) in &repaired.origins {
         let state = repaired.progress.state(id);
         let (key, file) = match origin {
-            RecordSource::Backup(name) => (Learn::FromAside, name),
+            RecordSource::Backup(name) => (LineModeText::FromAside, name),
             RecordSource::Workspace(name) if state == ExerciseState::Done => {
-                (Learn::FromSolved, name)
+                (LineModeText::FromSolved, name)
             }
-            RecordSource::Workspace(name) => (Learn::FromTried, name),
+            RecordSource::Workspace(name) => (LineModeText::FromTried, name),
         };
         let args = [
             ("id", id.as_str()),
@@ -173,7 +173,7 @@ fn print_summary(repaired: &RepairedProgress, existing: &LearnerProgress, screen
     let missing = |(id, _): &&(String, String)| !repaired.progress.exercises.contains_key(id);
     for (id, file) in repaired.lost.iter().filter(missing) {
         let args = [("id", id.as_str()), ("file", file.as_str())];
-        screen.write_wrapped("", &Learn::Lost.fill(lang, &args), Paint::Warning, 2);
+        screen.write_wrapped("", &LineModeText::Lost.fill(lang, &args), Paint::Warning, 2);
     }
     let kept = existing.exercises.keys().filter(|id| !repaired.origins.contains_key(*id)).count();
     let args = [
@@ -182,9 +182,9 @@ fn print_summary(repaired: &RepairedProgress, existing: &LearnerProgress, screen
         ("file", PROGRESS_FILE.to_owned()),
     ];
     let (key, paint) = if repaired.origins.is_empty() {
-        (Learn::NothingToRestore, Paint::Plain)
+        (LineModeText::NothingToRestore, Paint::Plain)
     } else {
-        (Learn::Restored, Paint::Good)
+        (LineModeText::Restored, Paint::Good)
     };
     let text = screen.styled(&key.fill(lang, &args), paint);
     screen.line(&text);

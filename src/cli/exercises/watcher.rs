@@ -27,7 +27,7 @@ use crate::dashboard::page_model::Role;
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::exercise_panel::Task;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 
 use crate::cli::exercises::learner_workspace;
 use crate::cli::input_sources::InputSources;
@@ -127,7 +127,7 @@ impl ExerciseWatcher {
                 let args = [("file", open.file.clone()), ("old", old)];
                 open.pending_save = false;
                 self.start_grading(app);
-                app.tell(Role::Mark, Task::WasReset.fill(lang, &args));
+                app.tell(Role::Mark, ExercisePanelText::WasReset.fill(lang, &args));
             }
             Err(error) => app.tell(Role::Bad, error.text(lang)),
         }
@@ -157,7 +157,8 @@ impl ExerciseWatcher {
             open.missed = if stamp.is_none() { open.missed + 1 } else { 0 };
             if open.missed == MAX_MISSED_POLLS {
                 open.modified = None;
-                let message = app.words().fill(Task::Gone, &[("file", open.file.as_str())]);
+                let message =
+                    app.words().fill(ExercisePanelText::Gone, &[("file", open.file.as_str())]);
                 // Cancel running jobs, since their file was deleted.
                 self.latest_job.fetch_add(1, Ordering::SeqCst);
                 app.news(GradingUpdate::Wrong(message));

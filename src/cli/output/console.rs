@@ -18,9 +18,9 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::escaping::escape_unprintable;
-use crate::texts::output_files::Output;
+use crate::texts::output_files::OutputFileText;
 use crate::texts::verdict::VerdictText;
 
 use crate::cli::exit_codes::CliExit;
@@ -138,9 +138,9 @@ impl CliScreen {
         self.flush();
         let Some(error) = &self.write_error else { return exit };
         let lang = self.lang;
-        let text =
-            Output::ResultsUnwritten.fill(lang, &[("reason", describe_io_error(error, lang))]);
-        print_stderr(&format!("{}: {text}", Talk::Error.text(lang)));
+        let text = OutputFileText::ResultsUnwritten
+            .fill(lang, &[("reason", describe_io_error(error, lang))]);
+        print_stderr(&format!("{}: {text}", CliMessage::Error.text(lang)));
         if exit == CliExit::Bug { exit } else { CliExit::Io }
     }
 

@@ -1,6 +1,6 @@
 //! An I/O error with the name of its file.
 
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
@@ -12,7 +12,7 @@ use crate::cli::output::io_error_messages::describe_io_error;
 pub(in crate::cli) struct FileAccessError {
     name: String,
     /// The message for the failed operation: reading or writing.
-    message: Talk,
+    message: CliMessage,
     error: std::io::Error,
 }
 
@@ -29,15 +29,19 @@ impl FileAccessError {
     /// Prints the error to stderr and returns the exit code.
     pub(in crate::cli) fn report(&self, screen: &mut CliScreen) -> CliExit {
         let text = self.text(screen.lang);
-        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
         CliExit::Io
     }
 }
 
 pub(in crate::cli) fn write_error(name: &str) -> impl Fn(std::io::Error) -> FileAccessError {
-    move |error| FileAccessError { name: name.to_owned(), message: Talk::FileUnwritable, error }
+    move |error| FileAccessError {
+        name: name.to_owned(),
+        message: CliMessage::FileUnwritable,
+        error,
+    }
 }
 
 pub(in crate::cli) fn read_error(name: &str, error: std::io::Error) -> FileAccessError {
-    FileAccessError { name: name.to_owned(), message: Talk::FileUnreadable, error }
+    FileAccessError { name: name.to_owned(), message: CliMessage::FileUnreadable, error }
 }

@@ -5,7 +5,7 @@ use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::render_diagnostics;
 use crate::scenario::source::SourceFiles;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::narration::NarrationSummary;
 use crate::texts::{Key as _, Lang};
@@ -53,7 +53,7 @@ pub(in crate::cli) fn format_lines(
         let Some(hidden) = hidden else { return line };
         let count = ("count", hidden.to_string());
         if diagnostic.severity == Severity::Note {
-            line.extend((hidden > 0).then(|| Talk::MoreFiles.fill(lang, &[count])));
+            line.extend((hidden > 0).then(|| CliMessage::MoreFiles.fill(lang, &[count])));
             return line;
         }
         if hidden > 0 {

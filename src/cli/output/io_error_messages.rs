@@ -6,25 +6,25 @@ use std::io::{Error, ErrorKind};
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Refusal;
+use crate::texts::cli::IoErrorText;
 
-const MESSAGES: &[(ErrorKind, Refusal)] = &[
-    (ErrorKind::NotFound, Refusal::NotFound),
-    (ErrorKind::PermissionDenied, Refusal::Denied),
-    (ErrorKind::AlreadyExists, Refusal::There),
-    (ErrorKind::IsADirectory, Refusal::Folder),
-    (ErrorKind::NotADirectory, Refusal::NoFolder),
-    (ErrorKind::StorageFull, Refusal::Full),
-    (ErrorKind::QuotaExceeded, Refusal::Full),
-    (ErrorKind::ReadOnlyFilesystem, Refusal::ReadOnly),
-    (ErrorKind::FileTooLarge, Refusal::TooLarge),
-    (ErrorKind::InvalidFilename, Refusal::BadName),
-    (ErrorKind::InvalidInput, Refusal::BadName),
-    (ErrorKind::InvalidData, Refusal::NotUtf8),
-    (ErrorKind::BrokenPipe, Refusal::Closed),
-    (ErrorKind::UnexpectedEof, Refusal::Closed),
-    (ErrorKind::Interrupted, Refusal::Interrupted),
-    (ErrorKind::TimedOut, Refusal::Late),
+const MESSAGES: &[(ErrorKind, IoErrorText)] = &[
+    (ErrorKind::NotFound, IoErrorText::NotFound),
+    (ErrorKind::PermissionDenied, IoErrorText::Denied),
+    (ErrorKind::AlreadyExists, IoErrorText::There),
+    (ErrorKind::IsADirectory, IoErrorText::Folder),
+    (ErrorKind::NotADirectory, IoErrorText::NoFolder),
+    (ErrorKind::StorageFull, IoErrorText::Full),
+    (ErrorKind::QuotaExceeded, IoErrorText::Full),
+    (ErrorKind::ReadOnlyFilesystem, IoErrorText::ReadOnly),
+    (ErrorKind::FileTooLarge, IoErrorText::TooLarge),
+    (ErrorKind::InvalidFilename, IoErrorText::BadName),
+    (ErrorKind::InvalidInput, IoErrorText::BadName),
+    (ErrorKind::InvalidData, IoErrorText::NotUtf8),
+    (ErrorKind::BrokenPipe, IoErrorText::Closed),
+    (ErrorKind::UnexpectedEof, IoErrorText::Closed),
+    (ErrorKind::Interrupted, IoErrorText::Interrupted),
+    (ErrorKind::TimedOut, IoErrorText::Late),
 ];
 
 pub(in crate::cli) fn describe_io_error(error: &Error, lang: Lang) -> String {

@@ -12,7 +12,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use super::console::CliScreen;
 use crate::cli::number_format;
 use crate::kernel::SimTime;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::{Key as _, Lang};
 
 /// The delay before the progress line appears.
@@ -35,7 +35,7 @@ pub(in crate::cli) struct ProgressLine(Option<ProgressBar>);
 
 impl ProgressIndicator {
     /// Starts showing progress with this label.
-    pub(in crate::cli) fn start(label: Talk, screen: &mut CliScreen) -> ProgressIndicator {
+    pub(in crate::cli) fn start(label: CliMessage, screen: &mut CliScreen) -> ProgressIndicator {
         // A program that reads our piped stdout may write to the same terminal without clearing the line.
         let is_visible = std::io::stderr().is_terminal() && std::io::stdout().is_terminal();
         if !is_visible || screen.is_json || screen.options.quiet || screen.options.plain {
@@ -72,7 +72,7 @@ impl ProgressIndicator {
         let Some(bar) = &self.line.0 else { return };
         self.line.set_progress(now.as_nanos(), end.as_nanos());
         let [now, end] = [now, end].map(|time| number_format::timestamp(self.lang, time));
-        bar.set_message(Talk::PlayedUntil.fill(self.lang, &[("now", now), ("end", end)]));
+        bar.set_message(CliMessage::RunProgress.fill(self.lang, &[("now", now), ("end", end)]));
     }
 }
 

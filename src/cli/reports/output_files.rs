@@ -13,10 +13,10 @@ use crate::figures::distribution::SVG_SIGNATURE;
 use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
-use crate::texts::minor_commands::Commands;
-use crate::texts::output_files::Output;
-use crate::texts::sweep_plots::Plots;
+use crate::texts::cli::CliMessage;
+use crate::texts::minor_commands::MinorCommandText;
+use crate::texts::output_files::OutputFileText;
+use crate::texts::sweep_plots::SweepPlotText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;
@@ -133,7 +133,7 @@ pub(in crate::cli) fn open_recording_writers(
         && outputs_collide(trace, record)
     {
         return Err(report_error(
-            &Output::SameFile.fill(lang, &[("file", record)]),
+            &OutputFileText::SameFile.fill(lang, &[("file", record)]),
             CliExit::Usage,
             screen,
         ));
@@ -168,7 +168,8 @@ pub(in crate::cli) fn open_junit(
     let lang = screen.lang;
     for (option, other) in [("--trace", &args.trace), ("--record", &args.record)] {
         if other.as_ref().is_some_and(|other| outputs_collide(name, other)) {
-            let text = Commands::JunitCollides.fill(lang, &[("option", option), ("file", name)]);
+            let text =
+                MinorCommandText::JunitCollides.fill(lang, &[("option", option), ("file", name)]);
             return Err(report_error(&text, CliExit::Usage, screen));
         }
     }
@@ -190,7 +191,7 @@ pub(in crate::cli) fn open_junit_file(
             .map_err(|error| write_error(name)(error).report(screen))?;
         if !existing.is_replaceable_by(OutputFileFormat::Junit) {
             return Err(report_error(
-                &Commands::NoJunit.fill(lang, &[("file", name)]),
+                &MinorCommandText::NoJunit.fill(lang, &[("file", name)]),
                 CliExit::Io,
                 screen,
             ));
@@ -208,7 +209,7 @@ pub(in crate::cli) fn check_junit_is_not_input<'a>(
     if name == "-" || !inputs.any(|input| same_file(input, name)) {
         return Ok(());
     }
-    let text = Output::IsInput.fill(screen.lang, &[("file", name), ("option", "--junit")]);
+    let text = OutputFileText::IsInput.fill(screen.lang, &[("file", name), ("option", "--junit")]);
     Err(report_error(&text, CliExit::Io, screen))
 }
 
@@ -223,7 +224,7 @@ pub(in crate::cli) fn open_plot(
         let existing = detect_content(Path::new(name))
             .map_err(|error| write_error(name)(error).report(screen))?;
         if !existing.is_replaceable_by(OutputFileFormat::Plot) {
-            let text = Plots::NoPlot.fill(screen.lang, &[("file", name)]);
+            let text = SweepPlotText::NoPlot.fill(screen.lang, &[("file", name)]);
             return Err(report_error(&text, CliExit::Io, screen));
         }
     }
@@ -259,7 +260,7 @@ fn open_destination(
 }
 
 fn report_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     exit
 }
 
@@ -273,13 +274,13 @@ fn check_recording_path(
     if name == "-" {
         return None;
     }
-    let message = |key: Output, version: u64| {
+    let message = |key: OutputFileText, version: u64| {
         let version = version.to_string();
         Some(key.fill(lang, &[("file", name), ("option", option), ("found", version.as_str())]))
     };
     let is_input = |(input, _): (&String, &String)| same_file(input, name);
     if Path::new(name).is_file() && header.texts.iter().any(is_input) {
-        return message(Output::IsInput, 0);
+        return message(OutputFileText::IsInput, 0);
     }
     // The shell has opened it, and has decided whether to truncate or to append.
     if is_stdout(name) {
@@ -287,13 +288,13 @@ fn check_recording_path(
     }
     match detect_content(Path::new(name)) {
         Ok(content) if content.is_replaceable_by(OutputFileFormat::Recording) => None,
-        Ok(ExistingContent::Recording(version)) => message(Output::LaterRecording, version),
+        Ok(ExistingContent::Recording(version)) => message(OutputFileText::LaterRecording, version),
         Ok(
             ExistingContent::Empty
             | ExistingContent::Junit
             | ExistingContent::Plot
             | ExistingContent::Other,
-        ) => message(Output::NoRecording, 0),
+        ) => message(OutputFileText::NoRecording, 0),
         Err(error) => Some(write_error(name)(error).text(lang)),
     }
 }

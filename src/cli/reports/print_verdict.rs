@@ -12,7 +12,7 @@ use crate::observe::{Observation, is_system_pod};
 use crate::scenario::Plan;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::texts::Key as _;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::verdict::{ComparisonText, VerdictStatusText, VerdictText};
 
@@ -48,7 +48,7 @@ pub(in crate::cli) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &
         screen.write_wrapped(prefix, line.trim(), Paint::Plain, indent);
     }
     if !prepared.remarks.is_empty() {
-        screen.line(&screen.styled(Talk::Remarks.text(lang), Paint::Dim));
+        screen.line(&screen.styled(CliMessage::Remarks.text(lang), Paint::Dim));
         for remark in &prepared.remarks {
             screen.write_wrapped("  · ", remark, Paint::Dim, 4);
         }
@@ -80,8 +80,8 @@ pub(in crate::cli) fn print_report(
     print_row(screen, VerdictText::Digest.text(screen.lang), &report.digest.to_string());
     print_row(screen, VerdictText::Again.text(screen.lang), &command);
     if report.verdict.found_a_bug() {
-        let hint = Talk::BugHint.fill(screen.lang, &[("command", command)]);
-        screen.error(&format!("{}\n{hint}", Talk::BugTitle.text(screen.lang)));
+        let hint = CliMessage::BugHint.fill(screen.lang, &[("command", command)]);
+        screen.error(&format!("{}\n{hint}", CliMessage::BugTitle.text(screen.lang)));
     }
 }
 

@@ -20,7 +20,7 @@ use crate::observe::{FactId, Observation, trace_lines};
 use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::escaping::{escape_unprintable, unescape_printable_json};
 
 use crate::cli::engine_fingerprint::BuildIdentity;
@@ -138,16 +138,16 @@ impl ParsedRecording {
         for (line, number) in lines {
             if line.starts_with("{\"checkpoint\"") {
                 let mark: Result<CheckpointLine, _> = serde_json::from_str(line);
-                let bad = |_| Talk::BadLine.fill(lang, &[("line", number.to_string())]);
+                let bad = |_| CliMessage::BadLine.fill(lang, &[("line", number.to_string())]);
                 recording.checkpoints.push(mark.map_err(bad)?.checkpoint);
             } else if line.starts_with('{') {
                 recording.events.push(unescape_printable_json(line));
             } else {
-                return Err(Talk::BadLine.fill(lang, &[("line", number.to_string())]));
+                return Err(CliMessage::BadLine.fill(lang, &[("line", number.to_string())]));
             }
         }
         if recording.checkpoints.is_empty() {
-            return Err(Talk::NoCheckpoints.text(lang).to_owned());
+            return Err(CliMessage::NoCheckpoints.text(lang).to_owned());
         }
         Ok(recording)
     }
@@ -164,9 +164,9 @@ fn header_error(line: &str, lang: Lang) -> String {
     {
         Some(version) => {
             let args = [("found", version.to_string()), ("known", FORMAT_VERSION.to_string())];
-            Talk::NewerRecording.fill(lang, &args)
+            CliMessage::NewerRecording.fill(lang, &args)
         }
-        None => Talk::NoHeader.text(lang).to_owned(),
+        None => CliMessage::NoHeader.text(lang).to_owned(),
     }
 }
 

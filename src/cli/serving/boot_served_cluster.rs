@@ -8,7 +8,7 @@ use crate::api::Kind;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::{Run, RunOptions, Timeline};
 use crate::scenario::Plan;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
@@ -56,7 +56,8 @@ pub(in crate::cli) fn open(
     match Timeline::new(Arc::new(plan), RunOptions { seed: None, observe: false }) {
         Ok(timeline) => Ok((prepared, timeline)),
         Err(error) => {
-            let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", error.to_string())]);
+            let reason =
+                CliMessage::CannotBuild.fill(screen.lang, &[("reason", error.to_string())]);
             Err(fail(screen, &reason, CliExit::Invalid))
         }
     }
@@ -89,6 +90,6 @@ fn is_ready(run: &Run) -> bool {
 
 /// Reports an error and returns `exit`.
 pub(in crate::cli) fn fail(screen: &mut CliScreen, text: &str, exit: CliExit) -> CliExit {
-    screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     exit
 }

@@ -8,8 +8,8 @@ use crate::lab::{Timeline, UserAction};
 use crate::scenario::check::LiveState;
 use crate::scenario::insert_source_entry::has_comment;
 use crate::scenario::load::{action_with_objects, parse_live_action};
-use crate::texts::cli::Talk;
-use crate::texts::serve::Serve;
+use crate::texts::cli::CliMessage;
+use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::TimelineServer;
@@ -82,7 +82,8 @@ impl TimelineServer {
         };
         let span = |name: &str| {
             let value = text(name)?;
-            let invalid = |_| bad_request(Serve::BadDuration.fill(lang, &[("word", value)]));
+            let invalid =
+                |_| bad_request(ServeCommandText::BadDuration.fill(lang, &[("word", value)]));
             value.parse::<Span>().map_err(invalid)
         };
         let path = request.target.split('?').next().unwrap_or_default().trim_end_matches('/');
@@ -129,7 +130,7 @@ impl TimelineServer {
         )?;
         if has_comment(step) {
             // A comment would hide the rest of its line in the saved session.
-            return Err(Serve::NoComment.text(lang).to_owned());
+            return Err(ServeCommandText::NoComment.text(lang).to_owned());
         }
         let (action, objects) =
             action_with_objects(step, self.session.name(), &InputSources::new(lang), lang)?;
@@ -221,6 +222,6 @@ fn parse_speed(body: &Value, lang: Lang) -> Result<Option<Speed>, Response> {
     let Some(speed) = body.get("speed").filter(|speed| !speed.is_null()) else { return Ok(None) };
     let value = speed.as_str().map_or_else(|| speed.to_string(), str::to_owned);
     value.parse().map(Some).map_err(|value: String| {
-        bad_request(Talk::BadValue.fill(lang, &[("option", "speed"), ("word", &value)]))
+        bad_request(CliMessage::BadValue.fill(lang, &[("option", "speed"), ("word", &value)]))
     })
 }

@@ -9,7 +9,7 @@ use prova_protocol::message::Request;
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::SourceFiles;
 use crate::scenario::yaml;
-use crate::texts::serve::Serve;
+use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::clock_endpoints::CLOCK_PATH;
@@ -25,7 +25,7 @@ pub(in crate::cli) const DEFAULT_PATH: &str = ".prova/kubeconfig";
 /// Errors: the path is kubectl's default config, a file that Prova did not write, or in use by a running
 /// server.
 pub(in crate::cli) fn destination(name: &str, lang: Lang) -> Result<PathBuf, String> {
-    let refuse = |message: Serve| Err(message.fill(lang, &[("file", name)]));
+    let refuse = |message: ServeCommandText| Err(message.fill(lang, &[("file", name)]));
     let absolute =
         std::path::absolute(name).map_err(|error| write_error(name)(error).text(lang))?;
     let path = atomic_write::resolve_symlinks(&absolute);
@@ -33,14 +33,14 @@ pub(in crate::cli) fn destination(name: &str, lang: Lang) -> Result<PathBuf, Str
         std::env::home_dir().map(|home| atomic_write::resolve_symlinks(&home.join(".kube/config")));
     let is_default = [&absolute, &path].iter().any(|path| path.ends_with(".kube/config"));
     if is_default || default.as_ref() == Some(&path) {
-        return refuse(Serve::DefaultKubeconfig);
+        return refuse(ServeCommandText::DefaultKubeconfig);
     }
     let is_empty = std::fs::metadata(&path).is_ok_and(|meta| meta.is_file() && meta.len() == 0);
     if atomic_write::is_taken(&path) && !is_empty {
         match read(&path) {
-            None => return refuse(Serve::ForeignKubeconfig),
+            None => return refuse(ServeCommandText::ForeignKubeconfig),
             Some(existing) if is_server_running(&existing) => {
-                return refuse(Serve::KubeconfigInUse);
+                return refuse(ServeCommandText::KubeconfigInUse);
             }
             Some(_) => {}
         }

@@ -7,7 +7,7 @@ use crate::kernel::Span;
 use crate::lab::{KubectlProgress, KubectlSession, Timeline};
 use crate::texts::Key as _;
 use crate::texts::escaping::escape_unprintable;
-use crate::texts::serve::Serve;
+use crate::texts::serve::ServeCommandText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::kubectl_files;
@@ -45,7 +45,8 @@ pub(in crate::cli) fn run_session(
             KubectlProgress::NeedsFile(name) => session.provide(read_file(&name)),
             KubectlProgress::NeedsEdit(text) => session.provide(edit_text(&text)),
             KubectlProgress::Waits if timeline.run().now() >= deadline => {
-                let text = Serve::StillWaits.fill(screen.lang, &[("limit", limit.to_string())]);
+                let text =
+                    ServeCommandText::StillWaits.fill(screen.lang, &[("limit", limit.to_string())]);
                 return fail(screen, &text, CliExit::Failed);
             }
             KubectlProgress::Waits => {

@@ -13,8 +13,8 @@ use crate::scenario::insert_source_entry::{rebase_paths, with_field};
 use crate::scenario::load::load;
 use crate::scenario::source::{ReadError, Sources as _};
 use crate::scenario::source_from_arguments::{ScenarioSource, scenario_source};
-use crate::texts::cli::Talk;
-use crate::texts::serve::Serve;
+use crate::texts::cli::CliMessage;
+use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::input_sources::{InputSources, check_extension};
@@ -50,7 +50,7 @@ impl SavedScenarioFile {
 
     /// The message that reports the saved file.
     pub(in crate::cli) fn text(&self, lang: Lang) -> String {
-        let key = if self.valid { Serve::Saved } else { Serve::SavedInvalid };
+        let key = if self.valid { ServeCommandText::Saved } else { ServeCommandText::SavedInvalid };
         key.fill(lang, &[("file", &self.file), ("digest", &self.digest)])
     }
 }
@@ -97,7 +97,7 @@ impl ServedSession {
             return Err(error);
         }
         if let Some(file) = self.files(file).find(|file| atomic_write::is_taken(Path::new(file))) {
-            return Err(Talk::FileThere.fill(lang, &[("file", file)]));
+            return Err(CliMessage::FileThere.fill(lang, &[("file", file)]));
         }
         self.scenario_text(timeline.known(), file, lang).map(drop)
     }
@@ -127,7 +127,7 @@ impl ServedSession {
             let text = self.scenario_text(run, &file, lang)?;
             owner_only_file::create(Path::new(&file), text.as_bytes()).map_err(|error| {
                 if error.kind() == ErrorKind::AlreadyExists {
-                    Talk::FileThere.fill(lang, &[("file", &file)])
+                    CliMessage::FileThere.fill(lang, &[("file", &file)])
                 } else {
                     write_error(&file)(error).text(lang)
                 }
@@ -158,7 +158,7 @@ impl ServedSession {
 
     /// A run as the text of the scenario `file`.
     fn scenario_text(&self, run: &Run, file: &str, lang: Lang) -> Result<String, String> {
-        let unsavable = || Serve::Unsavable.text(lang).to_owned();
+        let unsavable = || ServeCommandText::Unsavable.text(lang).to_owned();
         let ScenarioSource { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
         let until = format!("\"{}\"", self.end(run).since(SimTime::ZERO));
         let text = with_field(text, &["until"], &until);

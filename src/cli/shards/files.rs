@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::kernel::Digest;
-use crate::texts::shards::Shards;
+use crate::texts::shards::ShardText;
 use crate::texts::{Key as _, Lang};
 
 use super::{JobShard, MAX_SHARDS, ShardedJob};
@@ -53,13 +53,13 @@ impl JobIdentity {
     /// Describes how this job differs from `expected`.
     fn describe_difference(&self, expected: &JobIdentity, lang: Lang) -> String {
         if self.build != expected.build {
-            Shards::OtherBuild.fill(lang, &[("found", &self.build), ("wanted", &expected.build)])
+            ShardText::OtherBuild.fill(lang, &[("found", &self.build), ("wanted", &expected.build)])
         } else if self.command != expected.command {
-            Shards::OtherOptions.fill(lang, &[("command", &self.command)])
+            ShardText::OtherOptions.fill(lang, &[("command", &self.command)])
         } else if self.shards != expected.shards {
-            Shards::OtherCount.fill(lang, &[("count", self.shards.to_string())])
+            ShardText::OtherCount.fill(lang, &[("count", self.shards.to_string())])
         } else {
-            Shards::OtherInput.text(lang).to_owned()
+            ShardText::OtherInput.text(lang).to_owned()
         }
     }
 }
@@ -91,11 +91,11 @@ pub(super) enum ShardFileError {
 impl ShardFileError {
     pub(super) fn text(&self, expected: &JobIdentity, lang: Lang) -> String {
         match self {
-            ShardFileError::Missing => Shards::Missing.text(lang).to_owned(),
+            ShardFileError::Missing => ShardText::Missing.text(lang).to_owned(),
             ShardFileError::Unreadable(error) => describe_io_error(error, lang),
-            ShardFileError::Damaged => Shards::Damaged.text(lang).to_owned(),
+            ShardFileError::Damaged => ShardText::Damaged.text(lang).to_owned(),
             ShardFileError::OtherJob(job) => {
-                Shards::Foreign.fill(lang, &[("how", job.describe_difference(expected, lang))])
+                ShardText::Foreign.fill(lang, &[("how", job.describe_difference(expected, lang))])
             }
         }
     }
@@ -151,10 +151,10 @@ impl ShardDirectory {
     ) -> Result<(ShardDirectory, ShardedJob<D>), String> {
         let file = path.join(JOB_FILE);
         let no_job = |detail: &str| {
-            Shards::NoJob
+            ShardText::NoJob
                 .fill(lang, &[("file", file.display().to_string().as_str()), ("why", detail)])
         };
-        let damaged = || no_job(Shards::Damaged.text(lang));
+        let damaged = || no_job(ShardText::Damaged.text(lang));
         let text = read_text_file::read(&file)
             .map_err(|error| no_job(&describe_io_error(&error, lang)))?;
         let JobFile::<Value> { job: stored, description, .. } =
@@ -162,10 +162,12 @@ impl ShardDirectory {
         let folder = path.display().to_string();
         if stored.build != current_build() {
             let args = [("folder", folder), ("found", stored.build), ("wanted", current_build())];
-            return Err(Shards::MergeWithOtherBuild.fill(lang, &args));
+            return Err(ShardText::MergeWithOtherBuild.fill(lang, &args));
         }
         if stored.verb != verb {
-            return Err(Shards::OtherVerb.fill(lang, &[("folder", folder), ("verb", stored.verb)]));
+            return Err(
+                ShardText::OtherVerb.fill(lang, &[("folder", folder), ("verb", stored.verb)])
+            );
         }
         let description = serde_json::from_value(description).map_err(|_| damaged())?;
         let (command, seeds) = (stored.command.clone(), stored.seeds.clone());
@@ -282,10 +284,10 @@ fn other_job_message(
         ("folder", folder.display().to_string()),
         ("how", stored.describe_difference(expected, lang)),
     ];
-    Shards::OtherJob.fill(lang, &args)
+    ShardText::OtherJob.fill(lang, &args)
 }
 
 fn write_error_message(file: &Path, error: &io::Error, lang: Lang) -> String {
     let args = [("file", file.display().to_string()), ("why", describe_io_error(error, lang))];
-    Shards::Unwritable.fill(lang, &args)
+    ShardText::Unwritable.fill(lang, &args)
 }

@@ -25,7 +25,7 @@ use crate::kernel::Span;
 use crate::scenario::Overrides;
 use crate::scenario::source_from_arguments::scenario_source;
 use crate::texts::Key as _;
-use crate::texts::cli::Talk;
+use crate::texts::cli::CliMessage;
 
 use crate::cli::chapter_argument::resolve_chapter;
 use crate::cli::environment::{command_line_args, explicit_language};
@@ -139,9 +139,9 @@ fn run_app(mut app: App, mouse: bool, screen: &mut CliScreen) -> CliExit {
     std::mem::forget(app);
     signal.pass_on();
     if let Err(error) = result {
-        let text = Talk::NoTerminal
+        let text = CliMessage::NoTerminal
             .fill(screen.lang, &[("reason", describe_io_error(&error, screen.lang))]);
-        screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
         exit = CliExit::Io;
     }
     exit
@@ -158,8 +158,8 @@ pub(in crate::cli) fn create_app(
         Some(name) => Theme::named(name).ok_or_else(|| {
             let names: Vec<&str> = THEMES.iter().map(|theme| theme.id).collect();
             let args = [("name", name.to_owned()), ("names", names.join(", "))];
-            let text = Talk::NoTheme.fill(screen.lang, &args);
-            screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+            let text = CliMessage::NoTheme.fill(screen.lang, &args);
+            screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
             CliExit::Usage
         })?,
         None => &THEMES[0],
@@ -190,18 +190,18 @@ pub(in crate::cli) fn create_app(
             .iter()
             .find(|bookmark| bookmark.is_called(crate::ask::FIRST_FAILURE));
         at = at.or_else(|| Some(first_failure?.at.as_ref()?.value.to_string()));
-        let progress = ProgressIndicator::start(Talk::Starting, screen);
+        let progress = ProgressIndicator::start(CliMessage::Starting, screen);
         let result = app.open(to_opened_scenario(&prepared, lesson));
         drop(progress);
         result.map_err(|error| {
-            let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", error)]);
-            screen.error(&format!("{}: {reason}", Talk::Error.text(screen.lang)));
+            let reason = CliMessage::CannotBuild.fill(screen.lang, &[("reason", error)]);
+            screen.error(&format!("{}: {reason}", CliMessage::Error.text(screen.lang)));
             CliExit::Invalid
         })?;
     }
     if let Some(at) = &at {
         app.go(at).map_err(|error| {
-            screen.error(&format!("{}: {error}", Talk::Error.text(screen.lang)));
+            screen.error(&format!("{}: {error}", CliMessage::Error.text(screen.lang)));
             CliExit::Usage
         })?;
     }

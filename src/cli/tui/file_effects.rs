@@ -9,10 +9,10 @@ use crate::dashboard::app::{App, Effect};
 use crate::dashboard::hosting::with_answer;
 use crate::dashboard::page_model::Role;
 use crate::texts::Key as _;
-use crate::texts::cli::Talk;
-use crate::texts::dashboard::exercise_panel::Task;
-use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::output_files::Output;
+use crate::texts::cli::CliMessage;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
+use crate::texts::output_files::OutputFileText;
 use crate::texts::version_compatibility::Compatibility;
 
 use crate::cli::exercises::learner_workspace;
@@ -105,7 +105,7 @@ impl TerminalHost {
                 }
                 Effect::Save { name, text } => self.save(app, &name, &text),
                 Effect::ReadManifests(name) if name == "-" => {
-                    app.provide(Err(Kubectl::NoStdin.text(app.look().lang).to_owned()));
+                    app.provide(Err(KubectlPromptText::NoStdin.text(app.look().lang).to_owned()));
                 }
                 Effect::ReadManifests(name) => app.provide(kubectl_files::read_manifest_files(
                     &self.watch.resolve_manifest_path(&name),
@@ -152,17 +152,17 @@ impl TerminalHost {
                 }
             }
             Ok(true) if announce => {
-                screen.info(&Talk::SessionKept.fill(lang, &[("file", SESSION_FILE)]));
+                screen.info(&CliMessage::SessionKept.fill(lang, &[("file", SESSION_FILE)]));
             }
             Err(error) if self.saved != app.done() => {
-                let text = Output::SessionUnkept.fill(lang, &[("why", error.text(lang))]);
-                screen.error(&format!("{}: {text}", Talk::Error.text(lang)));
+                let text = OutputFileText::SessionNotSaved.fill(lang, &[("why", error.text(lang))]);
+                screen.error(&format!("{}: {text}", CliMessage::Error.text(lang)));
                 exit = CliExit::Io;
             }
             Ok(_) | Err(_) => {}
         }
         for file in self.session.moved() {
-            screen.info(&Output::FormerSession.fill(lang, &[("file", file)]));
+            screen.info(&OutputFileText::FormerSession.fill(lang, &[("file", file)]));
         }
         for error in self.failed.values() {
             exit = error.report(screen);
@@ -193,7 +193,7 @@ impl TerminalHost {
         }
         let result = session_files::create(Path::new(name), text.as_bytes());
         if result.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {
-            app.tell(Role::Bad, Talk::FileThere.fill(lang, &[("file", name)]));
+            app.tell(Role::Bad, CliMessage::FileThere.fill(lang, &[("file", name)]));
         } else if self.record_write_result(
             app,
             WriteTarget::Save,
@@ -201,7 +201,7 @@ impl TerminalHost {
         ) {
             app.saved();
             self.saved = app.done();
-            app.tell(Role::Good, Talk::Wrote.fill(lang, &[("file", name)]));
+            app.tell(Role::Good, CliMessage::Wrote.fill(lang, &[("file", name)]));
         }
     }
 
@@ -210,7 +210,7 @@ impl TerminalHost {
         let text = crate::cli::read_text_file::read(file).ok();
         let text = text.and_then(|text| with_answer(app, &text, (name, value)));
         let Some(text) = text else {
-            app.tell(Role::Bad, app.words().text(Task::AnswerUnwritable));
+            app.tell(Role::Bad, app.words().text(ExercisePanelText::AnswerUnwritable));
             return;
         };
         self.write(app, file, &text);

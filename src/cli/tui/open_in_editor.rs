@@ -3,15 +3,16 @@
 use crate::dashboard::app::App;
 use crate::dashboard::page_model::Role;
 use crate::texts::Key as _;
-use crate::texts::cli::Refusal;
-use crate::texts::dashboard::exercise_panel::Task;
+use crate::texts::cli::IoErrorText;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 
 use crate::cli::editor_command::command;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::tui::terminal_setup::TerminalGuard;
 
 /// The exit codes with which a shell reports a missing or non-executable program.
-const LAUNCH_FAILURES: [(i32, Refusal); 2] = [(127, Refusal::NotFound), (126, Refusal::Denied)];
+const LAUNCH_FAILURES: [(i32, IoErrorText); 2] =
+    [(127, IoErrorText::NotFound), (126, IoErrorText::Denied)];
 
 /// Commonly installed editors, easiest first.
 const DEFAULT_EDITORS: &[&str] = if cfg!(windows) { &["notepad.exe"] } else { &["nano", "vi"] };
@@ -36,7 +37,7 @@ pub(in crate::cli) fn edit(
     let mut editors = ["VISUAL", "EDITOR"].into_iter().filter_map(env_var);
     let configured = editors.find(|editor| !editor.trim().is_empty());
     let Some(editor) = configured.or_else(|| first_installed(DEFAULT_EDITORS)) else {
-        app.tell(Role::Unknown, Task::NoEditor.fill(lang, &[("file", file)]));
+        app.tell(Role::Unknown, ExercisePanelText::NoEditor.fill(lang, &[("file", file)]));
         return Ok(());
     };
     let result = terminal.with_released(|| command(&editor, file).status())?;
@@ -48,7 +49,7 @@ pub(in crate::cli) fn edit(
         Err(error) => describe_io_error(&error, lang),
     };
     let args = [("file", file.to_owned()), ("reason", message)];
-    app.tell(Role::Bad, Task::EditorFailed.fill(lang, &args));
+    app.tell(Role::Bad, ExercisePanelText::EditorFailed.fill(lang, &args));
     Ok(())
 }
 

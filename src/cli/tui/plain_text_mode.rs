@@ -15,9 +15,9 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::plain_text_renderer::{keys, numbered_sentences, sentence_target};
 use crate::kernel::Span;
 use crate::texts::Key as _;
-use crate::texts::cli::Talk;
-use crate::texts::dashboard::exercise_panel::Task;
-use crate::texts::dashboard::kubectl::Kubectl;
+use crate::texts::cli::CliMessage;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
 use crate::texts::fold;
 
 use crate::cli::exit_codes::CliExit;
@@ -31,7 +31,7 @@ const TICK_DURATION: Span = Span::millis(1_000);
 pub(in crate::cli) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
     app.resize(80, 24);
     print_screen(app, screen);
-    screen.write_wrapped("", &app.words().text(Talk::PlainHow), Paint::Plain, 2);
+    screen.write_wrapped("", &app.words().text(CliMessage::PlainHow), Paint::Plain, 2);
     let mut views_listed = print_key_help(app, screen);
     screen.flush();
     let mut host = TerminalHost::new();
@@ -83,10 +83,13 @@ fn execute_effects(app: &mut App, host: &mut TerminalHost) -> bool {
             // Plain mode cannot hand the terminal to an editor, so ask the user to open the file.
             HostAction::Edit(file) => {
                 let lang = app.look().lang;
-                app.tell(Role::Unknown, Task::NoScreenToLend.fill(lang, &[("file", file)]));
+                app.tell(
+                    Role::Unknown,
+                    ExercisePanelText::NoScreenToLend.fill(lang, &[("file", file)]),
+                );
             }
             HostAction::EditText(_) => {
-                app.provide(Err(Kubectl::NoEditor.text(app.look().lang).into()))
+                app.provide(Err(KubectlPromptText::NoEditor.text(app.look().lang).into()))
             }
         }
         host.watch.wait_until_idle(app);
@@ -176,7 +179,7 @@ fn select_item(app: &mut App, number: usize, screen: &mut CliScreen) {
         Some((focus, stop)) => app.stand(focus, &stop),
         None => {
             let args = [("number", number.to_string())];
-            screen.error(&Talk::NoChoice.fill(screen.lang, &args));
+            screen.error(&CliMessage::NoChoice.fill(screen.lang, &args));
         }
     }
 }

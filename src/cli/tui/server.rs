@@ -3,7 +3,7 @@
 use crate::dashboard::app::App;
 use crate::dashboard::page_model::Role;
 use crate::texts::Key as _;
-use crate::texts::dashboard::kubectl::Kubectl;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
 
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed};
@@ -92,7 +92,8 @@ fn listen(app: &mut App) -> Result<Option<TimelineServer>, String> {
     let (server, config) =
         TimelineServer::start(0, timeline, clock, unsavable_session(name, timeline)).map_err(
             |error| {
-                Kubectl::CannotListen.fill(lang, &[("reason", describe_io_error(&error, lang))])
+                KubectlPromptText::CannotListen
+                    .fill(lang, &[("reason", describe_io_error(&error, lang))])
             },
         )?;
     kubeconfig_location::write(&path, &config, lang)?;

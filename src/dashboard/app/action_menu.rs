@@ -8,8 +8,8 @@ use crate::kernel::Slot;
 use crate::narration::fact_sentence;
 use crate::scenario::parse_live_action;
 use crate::scenario::steps::{Action, OfferedAction, SelectedTarget};
-use crate::texts::dashboard::general::Say;
-use crate::texts::dashboard::kubectl::Kubectl;
+use crate::texts::dashboard::general::DashboardText;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
 use crate::texts::{Key as _, Lang};
 
 use super::App;
@@ -45,17 +45,21 @@ impl App {
         };
         let mut items: Vec<MenuItem> = offers.into_iter().map(item).collect();
         let custom = MenuAction::OpenPrompt(PromptKind::Action, String::new());
-        let hint = Text::new(Role::Faint, Say::AnyActionHow.text(lang));
-        items.push(MenuItem::new(Text::plain(Say::AnyAction.text(lang)), hint, custom));
+        let hint = Text::new(Role::Faint, DashboardText::AnyActionHow.text(lang));
+        items.push(MenuItem::new(Text::plain(DashboardText::AnyAction.text(lang)), hint, custom));
         let title = if is_empty {
-            Say::MenuTitle.text(lang).to_owned()
+            DashboardText::MenuTitle.text(lang).to_owned()
         } else {
-            Say::MenuOf.fill(lang, &[("name", name)])
+            DashboardText::MenuOf.fill(lang, &[("name", name)])
         };
         self.ui.open_prompt_with_title(PromptKind::Menu, &title, None, items);
-        self.ui.set_prompt_help(if is_empty { Say::MenuNothing } else { Say::MenuHow });
+        self.ui.set_prompt_help(if is_empty {
+            DashboardText::MenuNothing
+        } else {
+            DashboardText::MenuHow
+        });
         if let Some(overlay) = self.ui.overlay.as_mut().filter(|_| !is_empty) {
-            overlay.text.push(Text::new(Role::Faint, Kubectl::MenuLines.text(lang)));
+            overlay.text.push(Text::new(Role::Faint, KubectlPromptText::MenuLines.text(lang)));
         }
     }
 }

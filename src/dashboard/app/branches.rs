@@ -10,7 +10,7 @@ use crate::scenario::insert_source_entry::{with_field, with_setting};
 use crate::scenario::remove_source_entry::without_step;
 use crate::scenario::settings;
 use crate::scenario::steps::action_label;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::{Key as _, Lang};
 
@@ -54,24 +54,25 @@ impl UiState {
         let lang = self.look.lang;
         let Some(session) = &self.session else { return };
         let now = session.now();
-        let text = |key: Say| Text::plain(key.text(lang));
-        let label = Say::ForkHere.fill(lang, &[("at", number_format::timestamp(lang, now))]);
+        let text = |key: DashboardText| Text::plain(key.text(lang));
+        let label =
+            DashboardText::ForkHere.fill(lang, &[("at", number_format::timestamp(lang, now))]);
         let same = MenuAction::Fork(label.clone(), Box::new(ForkChange::Nothing));
         let mut items = vec![
             MenuItem::new(
-                text(Say::ForkSetting),
-                text(Say::ForkSettingHow),
+                text(DashboardText::ForkSetting),
+                text(DashboardText::ForkSettingHow),
                 MenuAction::OpenPrompt(PromptKind::Settings, String::new()),
             ),
             MenuItem::new(
-                text(Say::ForkAct),
-                text(Say::ForkActHow),
+                text(DashboardText::ForkAct),
+                text(DashboardText::ForkActHow),
                 MenuAction::OpenPrompt(PromptKind::Action, String::new()),
             ),
         ];
         let mut add_removal = |at: SimTime, word: &str, description: &str, change: ForkChange| {
             let args = [("at", number_format::timestamp(lang, at)), ("step", word.to_owned())];
-            let name = Say::ForkWithout.fill(lang, &args);
+            let name = DashboardText::ForkWithout.fill(lang, &args);
             let on_select = MenuAction::Fork(name.clone(), Box::new(change));
             items.push(MenuItem::new(
                 Text::plain(name),
@@ -96,13 +97,13 @@ impl UiState {
             );
         }
         items.push(MenuItem::new(
-            text(Say::ForkSeed),
-            text(Say::ForkSeedHow),
+            text(DashboardText::ForkSeed),
+            text(DashboardText::ForkSeedHow),
             MenuAction::OpenPrompt(PromptKind::Seed, String::new()),
         ));
-        items.push(MenuItem::new(text(Say::ForkSame), Text::plain(label), same));
-        self.open_prompt(PromptKind::Fork, Say::ForkTitle, None, items);
-        self.set_prompt_help(Say::ForkHow);
+        items.push(MenuItem::new(text(DashboardText::ForkSame), Text::plain(label), same));
+        self.open_prompt(PromptKind::Fork, DashboardText::ForkTitle, None, items);
+        self.set_prompt_help(DashboardText::ForkHow);
     }
 
     /// Lists all configurable flags and highlights the overridden ones.
@@ -129,8 +130,13 @@ impl UiState {
             }
         };
         items.sort_by_key(priority);
-        self.open_prompt(PromptKind::Settings, Say::SettingTitle, Some(Say::NarrowLabel), items);
-        self.set_prompt_help(Say::SettingHow);
+        self.open_prompt(
+            PromptKind::Settings,
+            DashboardText::SettingTitle,
+            Some(DashboardText::NarrowLabel),
+            items,
+        );
+        self.set_prompt_help(DashboardText::SettingHow);
     }
 
     /// Errors: the value is invalid, or the flag is unknown or not simulated.
@@ -166,7 +172,7 @@ impl UiState {
             session.continues = Some((from, session.current));
         }
         let args = [("number", (session.current + 1).to_string()), ("name", name)];
-        self.tell(Role::Mark, self.words().fill(Say::Forked, &args));
+        self.tell(Role::Mark, self.words().fill(DashboardText::Forked, &args));
         Ok(())
     }
 
@@ -175,9 +181,10 @@ impl UiState {
         let lang = self.look.lang;
         let name = self.session.as_ref().and_then(|session| session.branches.get(number));
         let name = name.map(|branch| branch.name.clone()).unwrap_or_default();
-        let name = if name.is_empty() { Say::FirstBranch.text(lang).to_owned() } else { name };
+        let name =
+            if name.is_empty() { DashboardText::FirstBranch.text(lang).to_owned() } else { name };
         let args = [("number", (number + 1).to_string()), ("name", name)];
-        Say::BranchName.fill(lang, &args)
+        DashboardText::BranchName.fill(lang, &args)
     }
 
     /// Returns a name short enough for a row label in a figure.
@@ -186,9 +193,11 @@ impl UiState {
         let lang = self.look.lang;
         let branch = self.session.as_ref().and_then(|session| session.branches.get(number));
         match branch.map(|branch| branch.name.as_str()) {
-            Some("") | None => Say::FirstBranch.text(lang).to_owned(),
+            Some("") | None => DashboardText::FirstBranch.text(lang).to_owned(),
             Some(name) if name.chars().count() <= MAX_NAME_CHARS => name.to_owned(),
-            Some(_) => Say::BranchNumber.fill(lang, &[("number", (number + 1).to_string())]),
+            Some(_) => {
+                DashboardText::BranchNumber.fill(lang, &[("number", (number + 1).to_string())])
+            }
         }
     }
 
@@ -212,7 +221,7 @@ impl UiState {
             let at = session.branches[number].timeline.cursor().at;
             let is_current = number == session.current;
             let role = if is_current { Role::Strong } else { Role::Plain };
-            let description = if is_current { Say::BranchHere.text(lang) } else { "" };
+            let description = if is_current { DashboardText::BranchHere.text(lang) } else { "" };
             let description = format!("{}  {description}", number_format::timestamp(lang, at));
             MenuItem::new(
                 Text::new(role, self.branch_name(number)),
@@ -221,7 +230,7 @@ impl UiState {
             )
         });
         let items = items.collect();
-        self.open_prompt(PromptKind::Branches, Say::BranchesTitle, None, items);
+        self.open_prompt(PromptKind::Branches, DashboardText::BranchesTitle, None, items);
     }
 
     /// Switches branches, keeping the current time.
@@ -237,7 +246,7 @@ impl UiState {
         session.clear_branch_specific_targets();
         session.go_to_time(now);
         let name = self.branch_name(number);
-        self.tell(Role::Mark, Say::OnBranch.fill(lang, &[("name", name)]));
+        self.tell(Role::Mark, DashboardText::OnBranch.fill(lang, &[("name", name)]));
     }
 
     pub(super) fn open_compare_menu(&mut self) {
@@ -245,7 +254,7 @@ impl UiState {
         let Some(session) = &self.session else { return };
         let mut items = Vec::new();
         for number in (0..session.branches.len()).filter(|number| *number != session.current) {
-            let description = Text::plain(Say::CompareSameTime.text(lang));
+            let description = Text::plain(DashboardText::CompareSameTime.text(lang));
             let name = Text::plain(self.branch_name(number));
             items.push(MenuItem::new(name, description, MenuAction::CompareWithBranch(number)));
         }
@@ -265,15 +274,15 @@ impl UiState {
                 MenuAction::CompareWithTime(name, mark.at),
             ));
         }
-        let begin = Say::TheBeginning.text(lang).to_owned();
+        let begin = DashboardText::TheBeginning.text(lang).to_owned();
         let item = MenuItem::new(
             Text::plain(begin.as_str()),
             Text::plain(""),
             MenuAction::CompareWithTime(begin, SimTime::ZERO),
         );
         items.push(item);
-        self.open_prompt(PromptKind::Compare, Say::CompareTitle, None, items);
-        self.set_prompt_help(Say::CompareHow);
+        self.open_prompt(PromptKind::Compare, DashboardText::CompareTitle, None, items);
+        self.set_prompt_help(DashboardText::CompareHow);
     }
 
     pub(super) fn compare_with_moment(&mut self, name: &str, at: SimTime) {

@@ -4,7 +4,7 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::views::VIEWS;
 use crate::lab::{SeekTarget, Timeline, TimelinePosition};
 use crate::texts::Key as _;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 
 use super::lessons::Lessons;
 use super::screen_frame::format_speed;
@@ -53,7 +53,7 @@ impl App {
     #[must_use]
     pub fn speed_label(&self) -> Option<String> {
         let (lang, hundredths) = (self.ui.look.lang, self.ui.session.as_ref()?.pace.hundredths());
-        let facts = || Say::PaceFacts.text(lang).to_owned();
+        let facts = || DashboardText::PaceFacts.text(lang).to_owned();
         Some(hundredths.map_or_else(facts, |hundredths| format_speed(hundredths, lang)))
     }
 

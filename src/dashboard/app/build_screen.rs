@@ -15,8 +15,8 @@ use crate::kernel::SimTime;
 use crate::lab::compare;
 use crate::narration::number_format;
 use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::Task as Exercise;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText as Exercise;
+use crate::texts::dashboard::general::DashboardText;
 use crate::texts::dashboard::views;
 
 use super::App;
@@ -142,7 +142,8 @@ impl App {
     }
 
     fn build_overlay(&self, overlay: &PromptOverlay) -> OverlayView {
-        let empty = Say::NothingFits.fill(self.ui.look.lang, &[("word", overlay.typed.as_str())]);
+        let empty =
+            DashboardText::NothingFits.fill(self.ui.look.lang, &[("word", overlay.typed.as_str())]);
         let (page, selection) = overlay.page(&empty);
         let input = overlay.label.clone().map(|label| (label, overlay.typed.clone()));
         OverlayView {
@@ -290,7 +291,7 @@ impl App {
                 let pane = self.exercises.task_pane().unwrap_or(&self.ui.home);
                 (Exercise::Name.text(lang), pane, true)
             }
-            None => (Say::HomePanel.text(lang), &self.ui.home, true),
+            None => (DashboardText::HomePanel.text(lang), &self.ui.home, true),
             Some(session) => {
                 let (name, pane) = match focus {
                     Focus::Main if session.comparison.is_some() => {
@@ -299,9 +300,9 @@ impl App {
                     Focus::Main => {
                         (VIEWS[session.view].name.template(lang), &session.panes[session.view])
                     }
-                    Focus::Lesson => (Say::LessonName.text(lang), &session.lesson_pane),
+                    Focus::Lesson => (DashboardText::LessonName.text(lang), &session.lesson_pane),
                     Focus::Why if session.explained.is_none() && !has_cause_chain(&page) => {
-                        (views::why::WhyWords::Events.text(lang), &session.causes_pane)
+                        (views::why::CauseViewText::Events.text(lang), &session.causes_pane)
                     }
                     Focus::Why => (views::why::NAME.template(lang), &session.causes_pane),
                     Focus::Task => (Exercise::Name.text(lang), &session.task_pane),
@@ -316,7 +317,8 @@ impl App {
         }
         if !pane.filter.text.is_empty() {
             let args = [("text", pane.filter.text.as_str())];
-            title = title.and(Role::Accent, format!("  {}", Say::Filtered.fill(lang, &args)));
+            title =
+                title.and(Role::Accent, format!("  {}", DashboardText::Filtered.fill(lang, &args)));
         }
         let moved = pane.selected.is_some();
         Panel {
@@ -426,7 +428,12 @@ impl App {
                 let mut page = match &target {
                     Some(target) => causes_page(&cx, target),
                     None if has_column => Page::default(),
-                    None => notes_page("", &self.words().text(Say::WhyEmpty), true, self.words()),
+                    None => notes_page(
+                        "",
+                        &self.words().text(DashboardText::WhyEmpty),
+                        true,
+                        self.words(),
+                    ),
                 };
                 if has_column {
                     page.blocks.extend(side_panel_blocks(&cx, target.as_ref()));

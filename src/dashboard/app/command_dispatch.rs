@@ -3,8 +3,8 @@
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::Theme;
-use crate::texts::dashboard::exercise_panel::Task;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Key as _, Lang};
 
 use super::lessons::Lessons;
@@ -114,19 +114,20 @@ impl App {
         let lang = self.ui.look.lang;
         self.ui.look.theme = self.ui.look.theme.next();
         let name = self.ui.look.theme.name.template(lang);
-        self.tell(Role::Accent, Say::ThemeIs.fill(lang, &[("name", name)]));
+        self.tell(Role::Accent, DashboardText::ThemeIs.fill(lang, &[("name", name)]));
     }
 
     fn toggle_animation(&mut self) {
         self.ui.look.still = !self.ui.look.still;
-        let message = if self.ui.look.still { Say::MotionOff } else { Say::MotionOn };
+        let message =
+            if self.ui.look.still { DashboardText::MotionOff } else { DashboardText::MotionOn };
         self.tell(Role::Accent, message.text(self.ui.look.lang));
     }
 
     fn toggle_projector_mode(&mut self) {
         let message = if let Some(previous) = self.ui.look.projector.take() {
             self.ui.look.theme = previous;
-            Say::ProjectorOff
+            DashboardText::ProjectorOff
         } else {
             self.ui.look.projector = Some(self.ui.look.theme);
             if self.ui.look.theme.has_colours() {
@@ -135,7 +136,7 @@ impl App {
             if let Some(session) = self.ui.session.as_mut().filter(|session| session.view != 0) {
                 session.show_view(0);
             }
-            Say::ProjectorOn
+            DashboardText::ProjectorOn
         };
         self.tell(Role::Accent, message.text(self.ui.look.lang));
     }
@@ -145,8 +146,11 @@ impl App {
         let lang = self.ui.look.lang;
         let in_exercise = self.exercises.is_open();
         let Some(session) = &mut self.ui.session else {
-            let message =
-                if in_exercise { Task::NoRunNow.text(lang) } else { Say::OpenFirst.text(lang) };
+            let message = if in_exercise {
+                ExercisePanelText::NoRunNow.text(lang)
+            } else {
+                DashboardText::OpenFirst.text(lang)
+            };
             self.tell(Role::Unknown, message);
             return;
         };
@@ -166,7 +170,7 @@ impl App {
             Command::LastView => session.show_previous_view(),
             Command::List => {
                 if !session.toggle_list() {
-                    self.tell(Role::Unknown, Say::NoList.text(lang));
+                    self.tell(Role::Unknown, DashboardText::NoList.text(lang));
                 }
             }
             Command::Layer => self.ui.next_layer(),

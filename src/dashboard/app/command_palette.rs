@@ -4,7 +4,7 @@ use crate::dashboard::default_key_bindings::{BINDINGS, Command};
 use crate::dashboard::effective_keymap::MessageFormatter;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::views::{VIEWS, find_view};
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Lang, fold};
 
 use super::prompt_actions::MenuAction;
@@ -19,8 +19,13 @@ impl UiState {
                 Text::plain("").and(Role::Key, keys).and(Role::Faint, format!("  {other}"));
             [Text::plain(name), description]
         });
-        self.open_prompt(PromptKind::Palette, Say::PaletteTitle, Some(Say::PaletteLabel), items);
-        self.set_prompt_help(Say::PaletteHow);
+        self.open_prompt(
+            PromptKind::Palette,
+            DashboardText::PaletteTitle,
+            Some(DashboardText::PaletteLabel),
+            items,
+        );
+        self.set_prompt_help(DashboardText::PaletteHow);
     }
 
     pub(super) fn open_help(&mut self) {
@@ -43,7 +48,12 @@ impl UiState {
             let description = Text::plain(view.name.template(lang));
             items.push(MenuItem::new(keys, description, MenuAction::Command(Command::View(index))));
         }
-        self.open_prompt(PromptKind::Help, Say::HelpTitle, Some(Say::NarrowLabel), items);
+        self.open_prompt(
+            PromptKind::Help,
+            DashboardText::HelpTitle,
+            Some(DashboardText::NarrowLabel),
+            items,
+        );
     }
 }
 

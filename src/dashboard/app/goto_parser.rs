@@ -10,7 +10,7 @@ use crate::scenario::load::predicate as read_predicate;
 use crate::scenario::steps::action_label;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 use crate::texts::fold;
 
 use super::open_scenario_state::OpenScenario;
@@ -69,7 +69,7 @@ pub(super) fn parse_goto_target(
     let prefix_match =
         marks.iter().find(|mark| names(mark).iter().any(|name| name.starts_with(&query)));
     let found = prefix_match.map(|mark| GotoTarget::Time(mark.at));
-    found.ok_or_else(|| Say::NoPlace.fill(lang, &[("words", input)]))
+    found.ok_or_else(|| DashboardText::NoPlace.fill(lang, &[("words", input)]))
 }
 
 /// Returns the name of a bookmark, or the localized action name of a step.
@@ -159,20 +159,20 @@ pub(super) fn parse_predicate(
         let (value, object) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
         let object = match (object.trim(), selected.and_then(OpenScenario::object_of)) {
             ("", Some((kind, key))) => fact_sentence::object_name(kind, key),
-            ("", None) => return Err(Say::NoObjectForCondition.text(lang).to_owned()),
+            ("", None) => return Err(DashboardText::NoObjectForCondition.text(lang).to_owned()),
             (object, _) => object.to_owned(),
         };
         let value = match fold(value).as_str() {
             "true" | "dogru" => "True",
             "false" | "yanlis" => "False",
             "unknown" | "bilinmiyor" => "Unknown",
-            _ => return Err(Say::NoValue.text(lang).to_owned()),
+            _ => return Err(DashboardText::NoValue.text(lang).to_owned()),
         };
         format!("condition(of: \"{object}\", kind: \"{}\", is: {value})", kind.trim())
     } else if plain(input) {
         format!("event(reason: \"{input}\")")
     } else {
-        return Err(Say::NoPredicate.fill(lang, &[("words", input)]));
+        return Err(DashboardText::NoPredicate.fill(lang, &[("words", input)]));
     };
     read_predicate(&text, lang)
 }

@@ -7,7 +7,7 @@ use crate::dashboard::page_model::{Block, Role, Text};
 use crate::dashboard::picture::{Headline, Picture};
 use crate::dashboard::screen_model::{Focus, Panel};
 use crate::dashboard::views::{VIEWS, headline};
-use crate::texts::dashboard::views::headlines::Frame;
+use crate::texts::dashboard::views::headlines::ViewHeadline;
 
 use super::App;
 
@@ -22,7 +22,7 @@ impl App {
     /// The headline must not reveal an answer while an exercise's questions are shown.
     fn unanswered_exercise_headline(&self) -> Option<Headline> {
         let session = self.ui.session.as_deref()?;
-        let text = self.words().text(Frame::Asks);
+        let text = self.words().text(ViewHeadline::AwaitingAnswers);
         (session.has_open_questions && session.focus == Focus::Task)
             .then(|| Headline { says: text, ..Headline::default() })
     }

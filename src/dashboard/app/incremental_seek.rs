@@ -10,7 +10,7 @@ use crate::lab::{
     TimelinePreview,
 };
 use crate::observe::Observation;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Lang, fold};
 
 use super::App;
@@ -51,7 +51,7 @@ pub(super) enum Seek {
 #[derive(Clone, Debug)]
 pub(super) enum SeekMessage {
     /// A message template that may include the current time.
-    Key(Role, Say),
+    Key(Role, DashboardText),
     /// Preformatted text.
     Text(Role, String),
 }
@@ -74,7 +74,7 @@ pub(super) enum SeekProgress {
 }
 
 impl SeekProgress {
-    pub(super) fn done_with_message(role: Role, key: Say) -> SeekProgress {
+    pub(super) fn done_with_message(role: Role, key: DashboardText) -> SeekProgress {
         SeekProgress::done(Some(SeekMessage::Key(role, key)))
     }
 
@@ -142,9 +142,11 @@ impl OpenScenario {
             Seek::Before(search) => self.advance_backward_search(search, steps),
             Seek::Condition(search) => match self.timeline_mut().search_on(search, steps) {
                 SearchStatus::NotYet => SeekProgress::Pending,
-                SearchStatus::At(_) => SeekProgress::done_with_message(Role::Mark, Say::NowAt),
+                SearchStatus::At(_) => {
+                    SeekProgress::done_with_message(Role::Mark, DashboardText::NowAt)
+                }
                 SearchStatus::Nothing => {
-                    SeekProgress::done_with_message(Role::Bad, Say::NeverHolds)
+                    SeekProgress::done_with_message(Role::Bad, DashboardText::NeverHolds)
                 }
             },
             Seek::Bookmark(search) => self.advance_to_bookmark(search, steps),
@@ -248,7 +250,7 @@ impl OpenScenario {
     }
 
     fn seek_for_target(&self, target: GotoTarget) -> Seek {
-        let message = Some(SeekMessage::Key(Role::Mark, Say::NowAt));
+        let message = Some(SeekMessage::Key(Role::Mark, DashboardText::NowAt));
         let timeline = self.timeline();
         match target {
             GotoTarget::Time(at) => {
@@ -357,8 +359,8 @@ impl UiState {
         // Keep the election on screen if the user pauses during it.
         session.animation.stepped = in_election;
         if was_seeking {
-            let (role, text) =
-                self.format_seek_message(&SeekMessage::Key(Role::Warning, Say::StoppedHere));
+            let (role, text) = self
+                .format_seek_message(&SeekMessage::Key(Role::Warning, DashboardText::StoppedHere));
             self.tell(role, text);
         }
         was_playing || was_seeking

@@ -5,7 +5,7 @@ use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::console_rows;
 use crate::kernel::Span;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 
 use super::kubectl_prompt::PromptRequest;
 use super::lessons::{KeyOutcome, Lessons};
@@ -78,7 +78,7 @@ impl App {
         }
         match command {
             Some(command) => self.command(command),
-            None => self.tell(Role::Unknown, self.words().text(Say::UnknownKey)),
+            None => self.tell(Role::Unknown, self.words().text(DashboardText::UnknownKey)),
         }
         self.on_playback_paused();
     }

@@ -3,9 +3,9 @@
 use crate::dashboard::default_key_bindings::{BINDINGS, Command, binding_of};
 use crate::dashboard::screen_model::{Focus, KeyHint};
 use crate::texts::dashboard::command_labels;
-use crate::texts::dashboard::general::Say;
-use crate::texts::dashboard::guided_path::Path;
-use crate::texts::dashboard::views::compare::Fate;
+use crate::texts::dashboard::general::DashboardText;
+use crate::texts::dashboard::guided_path::GuidedPathText;
+use crate::texts::dashboard::views::compare::BranchOutcomeText;
 use crate::texts::{Key as TextKey, LocalizedText};
 
 use super::App;
@@ -73,12 +73,16 @@ impl App {
                 .task_key_hints(&self.ui, |command, label| self.command_hint(command, label));
         }
         if let Some(overlay) = &self.ui.overlay {
-            let confirm = if overlay.items.is_empty() { Say::BarDone } else { Say::BarTake };
-            let mut keys = vec![("Enter", confirm), ("Esc", Say::BarBack)];
+            let confirm = if overlay.items.is_empty() {
+                DashboardText::BarDone
+            } else {
+                DashboardText::BarTake
+            };
+            let mut keys = vec![("Enter", confirm), ("Esc", DashboardText::BarBack)];
             if overlay.kind.is_text() {
-                keys = vec![("↑↓", Say::BarRead), ("Esc", Say::BarClose)];
+                keys = vec![("↑↓", DashboardText::BarRead), ("Esc", DashboardText::BarClose)];
             } else if !overlay.items.is_empty() {
-                keys.insert(0, ("↑↓", Say::BarChoose));
+                keys.insert(0, ("↑↓", DashboardText::BarChoose));
             }
             return keys.into_iter().map(|(key, label)| self.ui.fixed_hint(key, label)).collect();
         }
@@ -93,21 +97,24 @@ impl App {
         ];
         match &self.ui.session {
             None => {
-                let other =
-                    |command| (command == Command::Language).then_some(Path::OtherLanguage.pair());
+                let other = |command| {
+                    (command == Command::Language).then_some(GuidedPathText::OtherLanguage.pair())
+                };
                 let rest = home
                     .into_iter()
                     .filter_map(|command| self.command_hint(command, other(command)));
-                std::iter::once(self.ui.fixed_hint("↑↓", Say::BarChoose)).chain(rest).collect()
+                std::iter::once(self.ui.fixed_hint("↑↓", DashboardText::BarChoose))
+                    .chain(rest)
+                    .collect()
             }
             Some(session)
                 if session.focus == Focus::Main
                     && session.outcome_comparison_branch().is_some() =>
             {
                 let entries = [
-                    (Command::In, Some(Fate::Fields.pair())),
-                    (Command::Forward, Some(Fate::Together.pair())),
-                    (Command::Branches, Some(Fate::Branches.pair())),
+                    (Command::In, Some(BranchOutcomeText::Fields.pair())),
+                    (Command::Forward, Some(BranchOutcomeText::Together.pair())),
+                    (Command::Branches, Some(BranchOutcomeText::Branches.pair())),
                     (Command::Out, None),
                     (Command::Play, None),
                     (Command::Panel, None),
@@ -129,7 +136,7 @@ impl App {
                     .chain(rest)
                     .filter_map(|command| self.command_hint(command, None));
                 let mut hints: Vec<KeyHint> = hints.collect();
-                hints.insert(hints.len().min(1), self.ui.fixed_hint("↑↓", Say::BarRead));
+                hints.insert(hints.len().min(1), self.ui.fixed_hint("↑↓", DashboardText::BarRead));
                 hints
             }
             Some(session) => {

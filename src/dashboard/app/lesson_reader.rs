@@ -14,7 +14,7 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{MarkKind, TimeMarker};
 use crate::scenario::scalar_types::Duration;
 use crate::texts::Key as _;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 
 use super::App;
 use super::open_scenario_state::{OpenScenario, find_lesson, short_name};
@@ -176,7 +176,7 @@ impl UiState {
             })
         });
         let Some(text) = summary.filter(|text| !text.is_empty()) else { return false };
-        let text = words.fill(Say::LessonMore, &[("text", text)]);
+        let text = words.fill(DashboardText::LessonMore, &[("text", text)]);
         self.tell(Role::Mark, text);
         true
     }
@@ -194,8 +194,9 @@ impl UiState {
         let mut text: Vec<Text> =
             result.map(|result| Text::new(Role::Strong, result)).into_iter().collect();
         text.push(Text::plain(question.text(lang)));
-        text.push(Text::new(Role::Faint, words.text(Say::BetOr)));
-        let (title, label) = (Say::BetHead.text(lang), Say::BetLabel.text(lang));
+        text.push(Text::new(Role::Faint, words.text(DashboardText::BetOr)));
+        let (title, label) =
+            (DashboardText::BetHead.text(lang), DashboardText::BetLabel.text(lang));
         self.open_prompt_with_title(
             PromptKind::Prediction(question.name),
             title,
@@ -213,7 +214,7 @@ impl UiState {
     pub(super) fn submit_prediction(&mut self, name: &str, typed: &str) -> Result<(), String> {
         let number = typed.trim().replace(',', ".");
         let span = number.parse::<Duration>().or_else(|_| format!("{number}s").parse());
-        let span = span.map_err(|_| Say::BetWrong.text(self.look.lang).to_owned())?;
+        let span = span.map_err(|_| DashboardText::BetWrong.text(self.look.lang).to_owned())?;
         if let Some(session) = &mut self.session {
             session.predictions.insert(name.to_owned(), span.0);
             session.play();
@@ -233,7 +234,7 @@ impl App {
             .is_some_and(|overlay| matches!(overlay.kind, PromptKind::Prediction(_)));
         let is_read = panels.iter().any(|panel| panel.focus == Focus::Lesson);
         let is_guessing = is_asked || is_read && self.pending_prediction().is_some();
-        let mut headline = Say::BetHead.text(self.ui.look.lang).to_owned();
+        let mut headline = DashboardText::BetHead.text(self.ui.look.lang).to_owned();
         for panel in panels.iter_mut().filter(|panel| is_guessing && panel.page.picture().is_some())
         {
             let page = Arc::make_mut(&mut panel.page);

@@ -8,7 +8,7 @@ use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{MarkKind, SeekTarget, TimeMarker};
 use crate::observe::FactId;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 
 use super::incremental_seek::{PlaybackUpdate, Seek, SeekMessage};
 use super::lesson_reader::OnPause;
@@ -164,7 +164,7 @@ impl OpenScenario {
         if arrived && self.now() >= end && !self.can_extend() {
             update.needs_redraw = true;
             self.playing = false;
-            update.message = Some(SeekMessage::Key(Role::Warning, Say::AtTheEnd));
+            update.message = Some(SeekMessage::Key(Role::Warning, DashboardText::AtTheEnd));
         }
         update
     }

@@ -11,7 +11,7 @@ use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::Sources;
 use crate::scenario::steps::Action;
 use crate::scenario::{action_with_objects, parse_live_action, settings};
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Key as _, fold};
 
 use super::incremental_seek::Seek;
@@ -71,8 +71,8 @@ impl UiState {
             let args =
                 [("seed", line.seed.to_string()), ("held", number_format::span(lang, total))];
             let description = Text::new(Role::Accent, bar)
-                .and(Role::Plain, format!(" {}", Say::SeedHeld.fill(lang, &args)));
-            let name = Say::BranchSeed.fill(lang, &[("seed", line.seed.to_string())]);
+                .and(Role::Plain, format!(" {}", DashboardText::SeedHeld.fill(lang, &args)));
+            let name = DashboardText::BranchSeed.fill(lang, &[("seed", line.seed.to_string())]);
             let action = MenuAction::Fork(name.clone(), Box::new(ForkChange::Seed(line.seed)));
             MenuItem::new(Text::plain(name), description, action)
         });
@@ -186,12 +186,13 @@ impl App {
                 if let Some(session) = &mut self.ui.session {
                     session.timeline_mut().set_bookmark(input);
                 }
-                self.tell(Role::Mark, Say::MarkSet.fill(lang, &[("name", input)]));
+                self.tell(Role::Mark, DashboardText::MarkSet.fill(lang, &[("name", input)]));
                 Ok(())
             }
             PromptKind::Seed => {
-                let seed: u64 = input.parse().map_err(|_| Say::NoSeed.text(lang).to_owned())?;
-                let name = Say::BranchSeed.fill(lang, &[("seed", input)]);
+                let seed: u64 =
+                    input.parse().map_err(|_| DashboardText::NoSeed.text(lang).to_owned())?;
+                let name = DashboardText::BranchSeed.fill(lang, &[("seed", input)]);
                 self.ui.fork(name, ForkChange::Seed(seed))
             }
             PromptKind::Setting(name) => self.ui.fork_with_setting(name, input),
@@ -199,13 +200,14 @@ impl App {
             PromptKind::Save => {
                 let Some(session) = &self.ui.session else { return Ok(()) };
                 if !session.is_changed() {
-                    return Err(self.words().text(Say::NothingToSave));
+                    return Err(self.words().text(DashboardText::NothingToSave));
                 }
                 if normalize_path(input).split('/').any(|part| part == "..") {
-                    return Err(Say::NoFolderAbove.text(lang).to_owned());
+                    return Err(DashboardText::NoFolderAbove.text(lang).to_owned());
                 }
                 let text = self.session(input);
-                let text = text.ok_or_else(|| Say::NoScenarioText.text(lang).to_owned())?;
+                let text =
+                    text.ok_or_else(|| DashboardText::NoScenarioText.text(lang).to_owned())?;
                 self.ui.effects.push(Effect::Save { name: input.to_owned(), text });
                 Ok(())
             }
@@ -217,7 +219,7 @@ impl App {
             }
             PromptKind::Answer(name) => self.exercises.answer_question(&mut self.ui, name, input),
             PromptKind::Prediction(name) => self.ui.submit_prediction(name, input),
-            PromptKind::Palette => Err(Say::NoSuchCommand.fill(lang, &[("word", input)])),
+            PromptKind::Palette => Err(DashboardText::NoSuchCommand.fill(lang, &[("word", input)])),
             PromptKind::Help
             | PromptKind::Text
             | PromptKind::Hint
@@ -228,7 +230,9 @@ impl App {
             | PromptKind::Compare
             | PromptKind::Exercises
             | PromptKind::ConfirmReset
-            | PromptKind::Branches => Err(Say::NothingFits.fill(lang, &[("word", input)])),
+            | PromptKind::Branches => {
+                Err(DashboardText::NothingFits.fill(lang, &[("word", input)]))
+            }
         }
     }
 
@@ -296,7 +300,7 @@ impl App {
         match kind {
             PromptKind::Settings => self.ui.open_settings_menu(),
             PromptKind::Setting(name) => {
-                let label = Say::ValueLabel.text(self.ui.look.lang);
+                let label = DashboardText::ValueLabel.text(self.ui.look.lang);
                 self.ui.open_prompt_with_title(
                     PromptKind::Setting(name.clone()),
                     &name,
@@ -309,25 +313,25 @@ impl App {
                         ("default", setting.default.clone()),
                         ("source", setting.source.to_owned()),
                     ];
-                    let text = Say::DefaultIs.fill(self.ui.look.lang, &args);
+                    let text = DashboardText::DefaultIs.fill(self.ui.look.lang, &args);
                     overlay.text = vec![Text::new(Role::Faint, text)];
                 }
                 self.ui.prefill(input);
             }
             PromptKind::Seed => self.ui.open_prompt(
                 PromptKind::Seed,
-                Say::SeedTitle,
-                Some(Say::SeedLabel),
+                DashboardText::SeedTitle,
+                Some(DashboardText::SeedLabel),
                 Vec::new(),
             ),
             PromptKind::Action => {
                 self.ui.open_prompt(
                     PromptKind::Action,
-                    Say::ActionTitle,
-                    Some(Say::ActionLabel),
+                    DashboardText::ActionTitle,
+                    Some(DashboardText::ActionLabel),
                     Vec::new(),
                 );
-                self.ui.set_prompt_help(Say::ActionHow);
+                self.ui.set_prompt_help(DashboardText::ActionHow);
                 self.ui.prefill(input);
             }
             PromptKind::Palette
@@ -357,7 +361,7 @@ impl App {
         let Some(session) = &self.ui.session else { return Ok(()) };
         let action = parse_live_action(source, &session.current_cluster_state(), lang)?;
         if has_comment(source) {
-            return Err(Say::NoCommentHere.text(lang).to_owned());
+            return Err(DashboardText::NoCommentHere.text(lang).to_owned());
         }
         if matches!(action, Action::Apply(_)) {
             self.ui.effects.push(Effect::Apply(source.to_owned()));
@@ -393,7 +397,7 @@ impl App {
         }
         session.saved = false;
         session.timeline_mut().act(action);
-        self.tell(Role::Act, Say::Did.fill(self.ui.look.lang, &[("words", source)]));
+        self.tell(Role::Act, DashboardText::Did.fill(self.ui.look.lang, &[("words", source)]));
         Ok(())
     }
 
@@ -404,7 +408,7 @@ impl App {
         let selected = self.selected_target();
         let Some(session) = &mut self.ui.session else { return Ok(()) };
         if session.is_large() {
-            return Err(Say::TooLargeForSeeds.text(lang).to_owned());
+            return Err(DashboardText::TooLargeForSeeds.text(lang).to_owned());
         }
         let predicate = goto_parser::parse_predicate(query, selected.as_ref(), lang)?;
         session.stop();

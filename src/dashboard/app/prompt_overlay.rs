@@ -12,7 +12,7 @@ use crate::kernel::SimTime;
 use crate::lab::MarkKind;
 use crate::narration::fact_sentence::describe_target;
 use crate::narration::number_format;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Key as _, fold};
 
 use super::App;
@@ -210,8 +210,8 @@ impl UiState {
     pub(super) fn open_prompt(
         &mut self,
         kind: PromptKind,
-        title: Say,
-        label: Option<Say>,
+        title: DashboardText,
+        label: Option<DashboardText>,
         items: Vec<MenuItem>,
     ) {
         let lang = self.look.lang;
@@ -275,16 +275,21 @@ impl UiState {
     pub(super) fn open_filter_prompt(&mut self) {
         let Some(session) = &mut self.session else { return };
         let text = session.focused_pane_mut().filter.text.clone();
-        self.open_prompt(PromptKind::Filter, Say::FilterTitle, Some(Say::FilterLabel), Vec::new());
+        self.open_prompt(
+            PromptKind::Filter,
+            DashboardText::FilterTitle,
+            Some(DashboardText::FilterLabel),
+            Vec::new(),
+        );
         if let Some(overlay) = &mut self.overlay {
             overlay.original_filter.clone_from(&text);
         }
         self.prefill(text);
-        self.set_prompt_help(Say::FilterHow);
+        self.set_prompt_help(DashboardText::FilterHow);
     }
 
     /// Shows help text above the list.
-    pub(super) fn set_prompt_help(&mut self, message: Say) {
+    pub(super) fn set_prompt_help(&mut self, message: DashboardText) {
         let text = self.words().text(message);
         if let Some(overlay) = &mut self.overlay {
             overlay.text = text.lines().map(|line| Text::new(Role::Faint, line)).collect();
@@ -293,27 +298,42 @@ impl UiState {
 
     pub(super) fn open_goto_prompt(&mut self) {
         let items = self.mark_items();
-        self.open_prompt(PromptKind::Goto, Say::GotoTitle, Some(Say::GotoLabel), items);
-        self.set_prompt_help(Say::GotoHow);
+        self.open_prompt(
+            PromptKind::Goto,
+            DashboardText::GotoTitle,
+            Some(DashboardText::GotoLabel),
+            items,
+        );
+        self.set_prompt_help(DashboardText::GotoHow);
         // The frame shows neither the step nor the seed, so add them to the title.
         if let (Some(session), Some(overlay)) = (&self.session, &mut self.overlay) {
             let (run, lang) = (session.timeline().run(), self.look.lang);
-            let step = Say::TopStep.fill(lang, &[("step", run.steps().to_string())]);
-            let seed = Say::TopSeed.fill(lang, &[("seed", run.sim().seed().to_string())]);
+            let step = DashboardText::TopStep.fill(lang, &[("step", run.steps().to_string())]);
+            let seed = DashboardText::TopSeed.fill(lang, &[("seed", run.sim().seed().to_string())]);
             overlay.title = format!("{} · {step} · {seed}", overlay.title);
         }
     }
 
     pub(super) fn open_bookmark_prompt(&mut self) {
-        self.open_prompt(PromptKind::Mark, Say::MarkTitle, Some(Say::MarkLabel), Vec::new());
+        self.open_prompt(
+            PromptKind::Mark,
+            DashboardText::MarkTitle,
+            Some(DashboardText::MarkLabel),
+            Vec::new(),
+        );
     }
 
     pub(super) fn open_bookmark_list(&mut self) {
         let items = self.mark_items();
         let is_empty = items.is_empty();
-        self.open_prompt(PromptKind::Marks, Say::MarksTitle, Some(Say::NarrowLabel), items);
+        self.open_prompt(
+            PromptKind::Marks,
+            DashboardText::MarksTitle,
+            Some(DashboardText::NarrowLabel),
+            items,
+        );
         if is_empty {
-            self.set_prompt_help(Say::NoMarks);
+            self.set_prompt_help(DashboardText::NoMarks);
         }
     }
 
@@ -349,25 +369,35 @@ impl UiState {
         let lang = self.look.lang;
         let Some(session) = &self.session else { return };
         if !session.is_changed() {
-            self.tell(Role::Unknown, self.words().text(Say::NothingToSave));
+            self.tell(Role::Unknown, self.words().text(DashboardText::NothingToSave));
             return;
         }
         if session.branches[session.current].text.is_none() {
-            self.tell(Role::Unknown, Say::NoScenarioText.text(lang));
+            self.tell(Role::Unknown, DashboardText::NoScenarioText.text(lang));
             return;
         }
         let name = format!("{}-oturum.ron", super::open_scenario_state::short_name(&session.name));
-        self.open_prompt(PromptKind::Save, Say::SaveTitle, Some(Say::SaveLabel), Vec::new());
+        self.open_prompt(
+            PromptKind::Save,
+            DashboardText::SaveTitle,
+            Some(DashboardText::SaveLabel),
+            Vec::new(),
+        );
         self.prefill(name);
     }
 
     pub(super) fn open_seeds_prompt(&mut self) {
         if self.session.as_ref().is_some_and(|session| session.is_large()) {
-            self.tell(Role::Unknown, Say::TooLargeForSeeds.text(self.look.lang));
+            self.tell(Role::Unknown, DashboardText::TooLargeForSeeds.text(self.look.lang));
             return;
         }
-        self.open_prompt(PromptKind::Seeds, Say::SeedsTitle, Some(Say::SeedsLabel), Vec::new());
-        self.set_prompt_help(Say::SeedsHow);
+        self.open_prompt(
+            PromptKind::Seeds,
+            DashboardText::SeedsTitle,
+            Some(DashboardText::SeedsLabel),
+            Vec::new(),
+        );
+        self.set_prompt_help(DashboardText::SeedsHow);
     }
 
     pub(super) fn format_current_time(&self) -> String {

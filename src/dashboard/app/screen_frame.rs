@@ -4,7 +4,7 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::screen_model::{Tab, TimelineMark, TimelineStrip};
 use crate::dashboard::views::{VIEWS, View};
 use crate::narration::number_format;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Key as _, Lang};
 
 use super::App;
@@ -18,22 +18,22 @@ impl App {
             let title = if self.exercises.is_open() {
                 self.exercises.no_run_message().text(lang)
             } else {
-                Say::HomeTop.text(lang)
+                DashboardText::HomeTop.text(lang)
             };
             return Text::new(Role::Title, title);
         };
         let run = session.timeline().run();
         // The standard media player icons, also shown above the diagram.
         let (key, role, icons) = if session.is_seeking() {
-            (Say::StateChasing, Role::Warning, ["▶▶", ">>"])
+            (DashboardText::StateChasing, Role::Warning, ["▶▶", ">>"])
         } else if session.playing {
-            (Say::StatePlays, Role::Good, ["▶", ">"])
+            (DashboardText::StatePlays, Role::Good, ["▶", ">"])
         } else {
-            (Say::StateStands, Role::Waiting, ["❚❚", "||"])
+            (DashboardText::StateStands, Role::Waiting, ["❚❚", "||"])
         };
         let icon = icons[usize::from(self.ui.look.ascii)];
         let pace = match session.pace.hundredths() {
-            None => Say::PaceFacts.text(lang).to_owned(),
+            None => DashboardText::PaceFacts.text(lang).to_owned(),
             Some(hundredths) => format_speed(hundredths, lang),
         };
         let args = [
@@ -51,10 +51,16 @@ impl App {
         let seed = run.sim().seed().to_string();
         let mut top = Text::new(role, format!("{icon} {} {pace}", key.text(lang)))
             .and(Role::Plain, "  ")
-            .and(Role::Strong, Say::TopTime.fill(lang, &args))
-            .and(Role::Faint, format!("  {}  ", Say::TopStep.fill(lang, &[("step", step)])))
+            .and(Role::Strong, DashboardText::TopTime.fill(lang, &args))
+            .and(
+                Role::Faint,
+                format!("  {}  ", DashboardText::TopStep.fill(lang, &[("step", step)])),
+            )
             .and(Role::Title, run.plan().title.as_str())
-            .and(Role::Faint, format!("  {}", Say::TopSeed.fill(lang, &[("seed", seed)])));
+            .and(
+                Role::Faint,
+                format!("  {}", DashboardText::TopSeed.fill(lang, &[("seed", seed)])),
+            );
         if session.branches.len() > 1 {
             top = top.and(Role::Mark, format!("  {}", self.ui.branch_name(session.current)));
         }
@@ -72,7 +78,8 @@ impl App {
             title = title.and(Role::Mark, format!(" · {}", self.ui.branch_name(session.current)));
         }
         if session.is_seeking() {
-            let label = Say::StateChasing.text(self.ui.look.lang).trim_end_matches([' ', '·']);
+            let label =
+                DashboardText::StateChasing.text(self.ui.look.lang).trim_end_matches([' ', '·']);
             title = title.and(Role::Faint, format!(" · {label}"));
         } else if session.playing
             && let Some(hundredths) = session.pace.hundredths()

@@ -8,7 +8,7 @@ use crate::lab::{SeekTarget, TimelinePosition};
 use crate::narration::fact_sentence::format_fact;
 use crate::observe::{FactId, Observation, describe_fact};
 use crate::texts::Lang;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 
 use super::incremental_seek::{Seek, SeekMessage, SeekProgress};
 use super::open_scenario_state::OpenScenario;
@@ -89,7 +89,7 @@ impl OpenScenario {
             let before = saturating_u32(self.observation().facts.len());
             if !self.timeline_mut().forward() {
                 self.stop();
-                return SeekProgress::done_with_message(Role::Warning, Say::NoMoreFacts);
+                return SeekProgress::done_with_message(Role::Warning, DashboardText::NoMoreFacts);
             }
             let (observation, total) =
                 (self.observation(), saturating_u32(self.observation().facts.len()));
@@ -138,7 +138,7 @@ impl OpenScenario {
             }
             self.timeline_mut().go_to_frontier();
             if !self.timeline_mut().forward() {
-                let message = SeekMessage::Key(Role::Unknown, Say::NoMatch);
+                let message = SeekMessage::Key(Role::Unknown, DashboardText::NoMatch);
                 return SeekProgress::Then(Seek::To(
                     SeekTarget::Back(search.origin),
                     Some(message),
@@ -174,7 +174,7 @@ impl OpenScenario {
                 return SeekProgress::Then(match search.criteria {
                     FactCriteria::Notable(..) => Seek::To(SeekTarget::Step(0), None),
                     FactCriteria::Matching(..) => {
-                        let message = SeekMessage::Key(Role::Unknown, Say::NoMatch);
+                        let message = SeekMessage::Key(Role::Unknown, DashboardText::NoMatch);
                         Seek::To(SeekTarget::Back(search.origin), Some(message))
                     }
                 });
@@ -225,7 +225,7 @@ impl UiState {
         session.stop();
         let filter = session.focused_pane_mut().filter.clone();
         if filter.text.trim().is_empty() {
-            self.tell(Role::Unknown, self.words().text(Say::FilterFirst));
+            self.tell(Role::Unknown, self.words().text(DashboardText::FilterFirst));
             return;
         }
         let (origin, next) =

@@ -8,7 +8,7 @@ use crate::dashboard::view_context::TextFilter;
 use crate::dashboard::views::VIEWS;
 use crate::kernel::SimTime;
 use crate::texts::Key as _;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 
 use super::App;
 use super::open_scenario_state::{LoadedScenario, OpenScenario, load_builtin_scenario};
@@ -140,7 +140,7 @@ impl App {
             return self.exercises.activate_task_item(&mut self.ui, &mut self.kubectl);
         }
         let Some(target) = self.selected_target() else {
-            self.tell(Role::Unknown, Say::NothingChosen.text(self.ui.look.lang));
+            self.tell(Role::Unknown, DashboardText::NothingChosen.text(self.ui.look.lang));
             return;
         };
         let Some(session) = &mut self.ui.session else {
@@ -184,7 +184,7 @@ impl App {
         match &mut self.ui.session {
             Some(session) if !session.leaving => {
                 session.leaving = true;
-                self.tell(Role::Unknown, Say::LeaveHow.text(lang));
+                self.tell(Role::Unknown, DashboardText::LeaveHow.text(lang));
             }
             Some(_) | None => self.close_scenario(),
         }
@@ -228,7 +228,7 @@ impl App {
                 } else {
                     // Ask for confirmation, since one extra key press would lose the timeline position.
                     session.leaving = true;
-                    self.tell(Role::Unknown, Say::LeaveHow.text(self.ui.look.lang));
+                    self.tell(Role::Unknown, DashboardText::LeaveHow.text(self.ui.look.lang));
                 }
             }
         }
@@ -249,7 +249,7 @@ impl App {
                 session.causes_pane = Pane::default();
                 session.focus = Focus::Why;
             }
-            None => self.tell(Role::Unknown, Say::NothingChosen.text(lang)),
+            None => self.tell(Role::Unknown, DashboardText::NothingChosen.text(lang)),
         }
     }
 
@@ -265,7 +265,7 @@ impl App {
         let object =
             if pane.selected.is_none() { opened.or(selected) } else { selected.or(opened) };
         let Some(object) = object else {
-            self.tell(Role::Unknown, Say::NoObject.text(lang));
+            self.tell(Role::Unknown, DashboardText::NoObject.text(lang));
             return;
         };
         session.focus = Focus::Main;
@@ -277,18 +277,22 @@ impl App {
     pub(super) fn show_screen_hint(&mut self) {
         let lang = self.ui.look.lang;
         let hint = match &self.ui.session {
-            None => Say::HintHome.pair(),
+            None => DashboardText::HintHome.pair(),
             Some(session) if session.outcome_comparison_branch().is_some() => {
-                Say::HintOutcome.pair()
+                DashboardText::HintOutcome.pair()
             }
-            Some(session) if session.comparison.is_some() => Say::HintCompare.pair(),
+            Some(session) if session.comparison.is_some() => DashboardText::HintCompare.pair(),
             Some(session) => match session.focus {
-                Focus::Lesson => Say::HintLesson.pair(),
-                Focus::Why | Focus::Task => Say::HintWhy.pair(),
+                Focus::Lesson => DashboardText::HintLesson.pair(),
+                Focus::Why | Focus::Task => DashboardText::HintWhy.pair(),
                 Focus::Main => VIEWS[session.view].hint,
             },
         };
-        self.ui.show_text(PromptKind::Text, Say::HintTitle.text(lang), &self.words().of(hint));
+        self.ui.show_text(
+            PromptKind::Text,
+            DashboardText::HintTitle.text(lang),
+            &self.words().of(hint),
+        );
     }
 
     pub(super) fn open_list_entry(&mut self, target: &Target) {

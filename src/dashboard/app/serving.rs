@@ -9,8 +9,8 @@ use crate::scenario::Plan;
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::steps::action_label;
 use crate::texts::Key as _;
-use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::serve::Serve;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
+use crate::texts::serve::ServeCommandText;
 
 use super::lend_timeline_to_clients::ClientPosition;
 use super::open_scenario_state::OpenScenario;
@@ -80,7 +80,7 @@ impl App {
         if let Some(session) = &mut self.ui.session {
             (session.is_served, session.snapshot) = (false, None);
         }
-        self.tell(Role::Mark, Kubectl::ServeEnded.text(self.ui.look.lang));
+        self.tell(Role::Mark, KubectlPromptText::ServeEnded.text(self.ui.look.lang));
     }
 
     /// Calls `pump` with the timeline and whether it was rewound or changed branch since the last call. Does
@@ -93,7 +93,7 @@ impl App {
             return false;
         };
         let is_rewound = serving.position.is_some_and(|last| self.ui.is_rewound_since(last));
-        let name = Kubectl::ClientsBranch.text(self.ui.look.lang);
+        let name = KubectlPromptText::ClientsBranch.text(self.ui.look.lang);
         let Some(session) = &mut self.ui.session else { return false };
         session.is_served = true;
         let is_extended = session.extend(name);
@@ -127,22 +127,22 @@ impl App {
         if self.is_served() {
             self.ui.effects.push(Effect::StopServing);
         } else {
-            self.tell(Role::Unknown, self.words().text(Kubectl::NotServing));
+            self.tell(Role::Unknown, self.words().text(KubectlPromptText::NotServing));
         }
     }
 
     /// For example, `serving 127.0.0.1:40123`.
     pub(super) fn server_status_text(&self) -> Option<String> {
         let address = self.ui.server.as_ref()?.server.trim_start_matches("https://");
-        Some(Kubectl::Serving.fill(self.ui.look.lang, &[("address", address)]))
+        Some(KubectlPromptText::Serving.fill(self.ui.look.lang, &[("address", address)]))
     }
 
     fn show_server(&mut self) {
         let (lang, Some(serving)) = (self.ui.look.lang, &self.ui.server) else { return };
-        let ready = Serve::Ready.fill(lang, &[("server", &serving.server)]);
-        let help = self.words().fill(Kubectl::ServeHow, &[("file", &serving.file)]);
+        let ready = ServeCommandText::Ready.fill(lang, &[("server", &serving.server)]);
+        let help = self.words().fill(KubectlPromptText::ServeUsage, &[("file", &serving.file)]);
         let text = format!("{ready}\n\n{}\n\n{help}", serving.lines.join("\n"));
-        self.ui.show_text(PromptKind::Text, Kubectl::ServeTitle.text(lang), &text);
+        self.ui.show_text(PromptKind::Text, KubectlPromptText::ServeTitle.text(lang), &text);
     }
 
     fn notify_last_action(&mut self) {
@@ -151,7 +151,7 @@ impl App {
             self.ui.session.as_ref().and_then(|session| session.timeline().actions().iter().last());
         let Some((_, last)) = last else { return };
         let action = format!("{} {}", action_label(last.action.word(), lang), last.action.whom());
-        self.tell(Role::Act, Kubectl::ClientDid.fill(lang, &[("what", action)]));
+        self.tell(Role::Act, KubectlPromptText::ClientAction.fill(lang, &[("what", action)]));
     }
 }
 

@@ -7,7 +7,7 @@ use crate::dashboard::screen_model::{Focus, Panel, tier};
 use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::dashboard::views::{VIEWS, last_events, recent_activity_page};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::why::WhyWords;
+use crate::texts::dashboard::views::why::CauseViewText;
 
 use super::open_scenario_state::OpenScenario;
 use super::ui_state::UiState;
@@ -77,7 +77,7 @@ fn selection_preview(session: &OpenScenario, panel: &Panel, cx: &ViewContext<'_>
         page.blocks.retain(|block| {
             matches!(block, Block::Heading(_)) || !panel.page.blocks.contains(block)
         });
-        let lead = Text::new(Role::Faint, format!("{}  ", WhyWords::Chosen.text(cx.lang)));
+        let lead = Text::new(Role::Faint, format!("{}  ", CauseViewText::Chosen.text(cx.lang)));
         if page.blocks.iter().any(|block| !matches!(block, Block::Heading(_))) {
             return Some(Page { title: Text([lead.0, page.title.0].concat()), ..page });
         }
@@ -93,6 +93,6 @@ fn machine_list_page(panel: &Panel, cx: &ViewContext<'_>) -> Option<Page> {
     let is_shown = is_map || page.blocks == panel.page.blocks;
     // Remove the row that expands the system pods, which cannot be selected here.
     page.blocks.retain(|block| !matches!(block, Block::Chain(_)));
-    let title = Text::new(Role::Faint, WhyWords::Machines.text(cx.lang));
+    let title = Text::new(Role::Faint, CauseViewText::Machines.text(cx.lang));
     (!is_shown).then_some(Page { title, ..page })
 }

@@ -2,7 +2,7 @@
 
 use crate::dashboard::effective_keymap::{Keymap, MessageFormatter};
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 
 use super::open_scenario_state::OpenScenario;
 use super::prompt_overlay::PromptOverlay;
@@ -63,7 +63,7 @@ impl UiState {
         };
         let Some(session) = self.session.as_mut().filter(unsaved) else { return false };
         session.warned = true;
-        self.tell(Role::Warning, self.words().text(Say::Unsaved));
+        self.tell(Role::Warning, self.words().text(DashboardText::Unsaved));
         true
     }
 

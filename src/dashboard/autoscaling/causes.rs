@@ -9,7 +9,7 @@ use crate::lab::Run;
 use crate::narration::client_names::client_name;
 use crate::narration::{fact_sentence, number_format};
 use crate::observe::{CausalChainEntry, Fact, FactId, FactKind, Observation};
-use crate::texts::dashboard::views::chart::Because;
+use crate::texts::dashboard::views::chart::ScalingCauseText;
 use crate::texts::{Key as _, Lang};
 use crate::wire::Note;
 
@@ -107,8 +107,11 @@ fn describe_decision(
         ("value", reading.unit.format_value(lang, reading.value.unwrap_or(0))),
         ("target", reading.unit.format_value(lang, reading.target)),
     ];
-    let key =
-        if reading.unit == ValueUnit::Percent { Because::Utilization } else { Because::Value };
+    let key = if reading.unit == ValueUnit::Percent {
+        ScalingCauseText::Utilization
+    } else {
+        ScalingCauseText::Value
+    };
     lines.push(key.fill(lang, &args));
     let (kind, key) = scale_target(scaler);
     let Some(load) = ClientLoad::for_workload(run, (kind, &key)).filter(|_| reading.is_cpu())
@@ -128,9 +131,9 @@ fn describe_decision(
         ("since", number_format::compact_duration(lang, since.since(SimTime::ZERO))),
     ];
     let key = match (trend, is_above) {
-        (None, _) => Because::Load,
-        (Some(_), true) => Because::LoadRose,
-        (Some(_), false) => Because::LoadFell,
+        (None, _) => ScalingCauseText::Load,
+        (Some(_), true) => ScalingCauseText::LoadRose,
+        (Some(_), false) => ScalingCauseText::LoadFell,
     };
     let shares = if shares.len() > 1 { format!(" ({})", shares.join(", ")) } else { String::new() };
     lines.push(format!("{}{shares}", key.fill(lang, &args)));

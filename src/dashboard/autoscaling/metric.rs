@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::api::{Object, Quantity};
 use crate::dashboard::picture::ValueUnit;
-use crate::texts::dashboard::views::chart::ChartWords as W;
+use crate::texts::dashboard::views::chart::ChartLabel as W;
 use crate::texts::{Key as _, Lang};
 
 /// A metric. Values are in thousandths of their unit.

@@ -3,7 +3,7 @@
 use crate::dashboard::picture::{Formula, FormulaTerm, ValueUnit};
 use crate::kernel::Span;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::chart::{ChartWords as W, Limits, Situation};
+use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel as W, ScalingDecisionText};
 use crate::texts::{Key as _, Lang};
 
 use super::decision::{ScalingDecision, ScalingLimit};
@@ -42,23 +42,27 @@ impl ScalingDecision {
             _ => number_format::compact_duration(lang, span),
         };
         let (key, detail) = match &self.limit {
-            None if self.rescaled => (Limits::Applied, String::new()),
-            None => (Limits::Same, String::new()),
+            None if self.rescaled => (ScalingDecisionText::Applied, String::new()),
+            None => (ScalingDecisionText::Same, String::new()),
             Some(ScalingLimit::Tolerance(share)) => {
-                (Limits::Tolerance, ValueUnit::Percent.format_value(lang, *share))
+                (ScalingDecisionText::Tolerance, ValueUnit::Percent.format_value(lang, *share))
             }
-            Some(ScalingLimit::DownWindow(span)) => (Limits::DownWindow, window(*span)),
-            Some(ScalingLimit::UpWindow(span)) => (Limits::UpWindow, window(*span)),
-            Some(ScalingLimit::MaxReplicas) => (Limits::Max, String::new()),
-            Some(ScalingLimit::MinReplicas) => (Limits::Min, String::new()),
-            Some(ScalingLimit::UpPolicy) => (Limits::UpPolicy, String::new()),
-            Some(ScalingLimit::DownPolicy) => (Limits::DownPolicy, String::new()),
-            Some(ScalingLimit::UnmeasuredPods) => (Limits::Unmeasured, String::new()),
-            Some(ScalingLimit::Rounding) => (Limits::Rounding, String::new()),
-            Some(ScalingLimit::Disabled) => (Limits::Disabled, String::new()),
-            Some(ScalingLimit::NoRequest) => (Limits::NoRequest, String::new()),
-            Some(ScalingLimit::NoMetrics) => (Limits::NoMetrics, String::new()),
-            Some(ScalingLimit::Failed(message)) => (Limits::Failed, message.to_string()),
+            Some(ScalingLimit::DownWindow(span)) => {
+                (ScalingDecisionText::DownWindow, window(*span))
+            }
+            Some(ScalingLimit::UpWindow(span)) => (ScalingDecisionText::UpWindow, window(*span)),
+            Some(ScalingLimit::MaxReplicas) => (ScalingDecisionText::Max, String::new()),
+            Some(ScalingLimit::MinReplicas) => (ScalingDecisionText::Min, String::new()),
+            Some(ScalingLimit::UpPolicy) => (ScalingDecisionText::UpPolicy, String::new()),
+            Some(ScalingLimit::DownPolicy) => (ScalingDecisionText::DownPolicy, String::new()),
+            Some(ScalingLimit::UnmeasuredPods) => (ScalingDecisionText::Unmeasured, String::new()),
+            Some(ScalingLimit::Rounding) => (ScalingDecisionText::Rounding, String::new()),
+            Some(ScalingLimit::Disabled) => (ScalingDecisionText::Disabled, String::new()),
+            Some(ScalingLimit::NoRequest) => (ScalingDecisionText::NoRequest, String::new()),
+            Some(ScalingLimit::NoMetrics) => (ScalingDecisionText::NoMetrics, String::new()),
+            Some(ScalingLimit::Failed(message)) => {
+                (ScalingDecisionText::Failed, message.to_string())
+            }
         };
         let (from, to) = (self.current.to_string(), self.desired.to_string());
         key.fill(lang, &[("detail", detail), ("from", from), ("to", to)])
@@ -70,24 +74,26 @@ impl ScalingDecision {
         let is_above = reading.is_some_and(|reading| reading.value > Some(reading.target));
         let grows = self.desired > self.current;
         let key = match (&self.limit, self.rescaled) {
-            (_, true) if reading.is_none() || grows != is_above => Situation::Rescaled,
-            (_, true) if grows => Situation::Grows,
-            (_, true) => Situation::Shrinks,
+            (_, true) if reading.is_none() || grows != is_above => ChartHeadline::Rescaled,
+            (_, true) if grows => ChartHeadline::Grows,
+            (_, true) => ChartHeadline::Shrinks,
             (None | Some(ScalingLimit::Tolerance(_) | ScalingLimit::Rounding), _) => {
-                Situation::Enough
+                ChartHeadline::Enough
             }
             (Some(ScalingLimit::DownWindow(_) | ScalingLimit::DownPolicy), _) => {
-                Situation::WaitsToShrink
+                ChartHeadline::WaitsToShrink
             }
-            (Some(ScalingLimit::UpWindow(_) | ScalingLimit::UpPolicy), _) => Situation::WaitsToGrow,
-            (Some(ScalingLimit::MaxReplicas), _) => Situation::AtMax,
-            (Some(ScalingLimit::MinReplicas), _) => Situation::AtMin,
-            (Some(ScalingLimit::UnmeasuredPods), _) => Situation::WaitsForPods,
-            (Some(ScalingLimit::NoMetrics), _) => Situation::NoMetrics,
+            (Some(ScalingLimit::UpWindow(_) | ScalingLimit::UpPolicy), _) => {
+                ChartHeadline::WaitsToGrow
+            }
+            (Some(ScalingLimit::MaxReplicas), _) => ChartHeadline::AtMax,
+            (Some(ScalingLimit::MinReplicas), _) => ChartHeadline::AtMin,
+            (Some(ScalingLimit::UnmeasuredPods), _) => ChartHeadline::WaitsForPods,
+            (Some(ScalingLimit::NoMetrics), _) => ChartHeadline::NoMetrics,
             (
                 Some(ScalingLimit::Disabled | ScalingLimit::NoRequest | ScalingLimit::Failed(_)),
                 _,
-            ) => Situation::Stuck,
+            ) => ChartHeadline::Stuck,
         };
         let metric = reading.map(|reading| reading.label(lang)).unwrap_or_default();
         let (from, to) = (self.current.to_string(), self.desired.to_string());

@@ -4,7 +4,7 @@ use crate::dashboard::page_model::Target;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
 
 use super::{
@@ -110,7 +110,10 @@ fn describe_chains<'a>(chains: &'a Chains, lang: Lang, sentences: &mut Vec<Layer
         }
     }
     if chains.hidden > 0 {
-        sentences.push((None, Label::MorePods.fill(lang, &[("count", chains.hidden.to_string())])));
+        sentences.push((
+            None,
+            PictureLabel::MorePods.fill(lang, &[("count", chains.hidden.to_string())]),
+        ));
     }
     sentences.extend(chains.nodes.iter().map(|node| describe_tile(node, &node.name, lang)));
 }
@@ -157,11 +160,11 @@ fn describe_startup_steps(startup: &PodStartup, lang: Lang) -> String {
 fn describe_route(route: &ClientRoute, lang: Lang) -> String {
     let hops: Vec<&str> = route.hops.iter().map(|(name, _)| name.as_str()).collect();
     let path = format!("{} → {}", route.name, hops.join(" → "));
-    let rate = Label::Rate.fill(lang, &[("rate", number_format::rate(lang, route.rate))]);
+    let rate = PictureLabel::Rate.fill(lang, &[("rate", number_format::rate(lang, route.rate))]);
     let broken = route.breaks_at.and_then(|index| hops.get(index));
     let broken = broken.map(|name| W::BreaksAt.fill(lang, &[("name", name)])).unwrap_or_default();
     let is_over = route.state < ElementState::Degraded && route.lost > 0;
-    let lost = if is_over { W::LostEarlier.pair() } else { Label::Lost.pair() };
+    let lost = if is_over { W::LostEarlier.pair() } else { PictureLabel::Lost.pair() };
     let lost = lost.fill(lang, &[("count", number_format::count(lang, route.lost))]);
     join_parts([path.as_str(), &rate, route.outcome().text(lang), &broken, &lost])
 }

@@ -38,7 +38,7 @@ pub use crate::aliases::dashboard_picture::*;
 use crate::api::Str;
 use crate::kernel::Span;
 use crate::observe::ResponseCounts;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::page_model::Target;
 
@@ -185,15 +185,15 @@ pub enum MachineFault {
 impl MachineFault {
     /// A short label for the fault.
     #[must_use]
-    pub const fn label(self) -> Label {
+    pub const fn label(self) -> PictureLabel {
         match self {
-            MachineFault::Dead => Label::MachineOff,
-            MachineFault::Frozen => Label::Frozen,
-            MachineFault::Cut => Label::Cut,
-            MachineFault::KubeletFrozen => Label::KubeletFrozen,
-            MachineFault::KubeletDead => Label::KubeletDead,
-            MachineFault::RuntimeDead => Label::RuntimeDead,
-            MachineFault::ProxyDead => Label::ProxyDead,
+            MachineFault::Dead => PictureLabel::MachineOff,
+            MachineFault::Frozen => PictureLabel::Frozen,
+            MachineFault::Cut => PictureLabel::Cut,
+            MachineFault::KubeletFrozen => PictureLabel::KubeletFrozen,
+            MachineFault::KubeletDead => PictureLabel::KubeletDead,
+            MachineFault::RuntimeDead => PictureLabel::RuntimeDead,
+            MachineFault::ProxyDead => PictureLabel::ProxyDead,
         }
     }
 }
@@ -238,8 +238,9 @@ pub const HEARTBEAT_OVERDUE_AFTER: Span = Span::secs(11);
 impl NodeView {
     /// A short label for the machine's fault, if any.
     #[must_use]
-    pub fn label(&self) -> Option<Label> {
-        self.fault.map(|fault| if self.was_shut_down { Label::ShutDown } else { fault.label() })
+    pub fn label(&self) -> Option<PictureLabel> {
+        self.fault
+            .map(|fault| if self.was_shut_down { PictureLabel::ShutDown } else { fault.label() })
     }
 
     /// Whether a heartbeat is overdue or the node is `Unknown`.

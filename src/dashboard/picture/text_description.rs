@@ -5,8 +5,8 @@ use crate::kernel::OrderedMap;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::cluster_picture::{Label, Spoken as W};
-use crate::texts::dashboard::views::compare::Fate;
+use crate::texts::dashboard::views::cluster_picture::{PictureAltText as W, PictureLabel};
+use crate::texts::dashboard::views::compare::BranchOutcomeText;
 
 use super::{
     BranchComparison, BranchOutcome, ClusterPicture, ElectedComponent, ElectionMessageKind,
@@ -37,13 +37,13 @@ fn headline_sentences(head: &Headline) -> Vec<PictureSentence<'_>> {
 
 fn member_state_label(state: EtcdMemberState, lang: Lang) -> &'static str {
     match state {
-        EtcdMemberState::Leader => Label::Leader,
-        EtcdMemberState::Follower => Label::Follower,
-        EtcdMemberState::Learner => Label::Learner,
-        EtcdMemberState::Removed => Label::Removed,
-        EtcdMemberState::Candidate => Label::Candidate,
-        EtcdMemberState::Dead => Label::Dead,
-        EtcdMemberState::Frozen => Label::Frozen,
+        EtcdMemberState::Leader => PictureLabel::Leader,
+        EtcdMemberState::Follower => PictureLabel::Follower,
+        EtcdMemberState::Learner => PictureLabel::Learner,
+        EtcdMemberState::Removed => PictureLabel::Removed,
+        EtcdMemberState::Candidate => PictureLabel::Candidate,
+        EtcdMemberState::Dead => PictureLabel::Dead,
+        EtcdMemberState::Frozen => PictureLabel::Frozen,
     }
     .text(lang)
 }
@@ -55,25 +55,30 @@ fn describe_cluster<'a>(
 ) {
     for member in &cluster.etcd {
         let text = format!("{}: {}", member.name, member_state_label(member.standing, lang));
-        let text = if member.is_cut { format!("{text}; {}", Label::Cut.text(lang)) } else { text };
+        let text =
+            if member.is_cut { format!("{text}; {}", PictureLabel::Cut.text(lang)) } else { text };
         out.push((Some(&member.target), text));
     }
     let outage = cluster.shut.map(|outage| match outage {
-        WriteOutage::NoLeader => Label::NoLeader,
-        WriteOutage::NoMajority => Label::NoMajority,
-        WriteOutage::NoApi => Label::NoApi,
-        WriteOutage::NoSpace => Label::NoSpace,
+        WriteOutage::NoLeader => PictureLabel::NoLeader,
+        WriteOutage::NoMajority => PictureLabel::NoMajority,
+        WriteOutage::NoApi => PictureLabel::NoApi,
+        WriteOutage::NoSpace => PictureLabel::NoSpace,
     });
     let idle = cluster.idle.iter().map(|component| match component {
-        ElectedComponent::Scheduler => Label::NoScheduler,
-        ElectedComponent::Controllers => Label::NoControllers,
+        ElectedComponent::Scheduler => PictureLabel::NoScheduler,
+        ElectedComponent::Controllers => PictureLabel::NoControllers,
     });
     out.extend(outage.into_iter().chain(idle).map(|key| (None, key.text(lang).to_owned())));
     out.extend(cluster.strains.iter().map(|strain| (None, strain.word.clone())));
-    let heading = if cluster.person.is_some() { Label::Known } else { Label::Believed };
-    out.push((None, format!("{}; {}:", heading.text(lang), Label::True.text(lang))));
+    let heading =
+        if cluster.person.is_some() { PictureLabel::Known } else { PictureLabel::Believed };
+    out.push((None, format!("{}; {}:", heading.text(lang), PictureLabel::True.text(lang))));
     if let Some(person) = &cluster.person {
-        out.push((None, format!("{}: {}; {}", Label::Person.text(lang), person.does, person.sum)));
+        out.push((
+            None,
+            format!("{}: {}; {}", PictureLabel::Person.text(lang), person.does, person.sum),
+        ));
         let machines = cluster.nodes().zip(&person.knows);
         machines.for_each(|(node, knowledge)| describe_machine(node, knowledge, lang, out));
     } else if cluster.is_crowded() {
@@ -83,15 +88,15 @@ fn describe_cluster<'a>(
     }
     for pod in &cluster.waiting {
         let key = match pod.lack {
-            PendingReason::Look => Label::NotPlaced,
-            PendingReason::Cpu | PendingReason::Memory => Label::NoFit,
-            PendingReason::Match => Label::NoMatch,
+            PendingReason::Look => PictureLabel::NotPlaced,
+            PendingReason::Cpu | PendingReason::Memory => PictureLabel::NoFit,
+            PendingReason::Match => PictureLabel::NoMatch,
         };
         out.push((Some(&pod.target), format!("{}: {}", pod.name, key.text(lang))));
     }
     if cluster.queue > cluster.waiting.len() {
         let more = (cluster.queue - cluster.waiting.len()).to_string();
-        out.push((None, Label::MorePods.fill(lang, &[("count", more)])));
+        out.push((None, PictureLabel::MorePods.fill(lang, &[("count", more)])));
     }
     describe_rollout_and_autoscaler(cluster, lang, out);
     super::layer_description::describe(cluster, lang, out);
@@ -102,15 +107,15 @@ fn describe_cluster<'a>(
         let last = cluster.seconds.iter().rev().nth(1).copied().unwrap_or_default();
         let text = format!(
             "{}: {}; {} {}, {} {}; {} / {}: {}",
-            Label::Customers.text(lang),
-            Label::Rate.fill(lang, &[("rate", rate)]),
+            PictureLabel::Customers.text(lang),
+            PictureLabel::Rate.fill(lang, &[("rate", rate)]),
             last.served,
-            Label::AnsweredRate.text(lang),
+            PictureLabel::AnsweredRate.text(lang),
             last.lost,
-            Label::LostRate.text(lang),
-            Label::Answered.text(lang),
-            Label::LostRow.text(lang),
-            Label::Lost.fill(lang, &[("count", lost)]),
+            PictureLabel::LostRate.text(lang),
+            PictureLabel::Answered.text(lang),
+            PictureLabel::LostRow.text(lang),
+            PictureLabel::Lost.fill(lang, &[("count", lost)]),
         );
         out.push((None, text));
     }
@@ -124,8 +129,8 @@ fn status_label(status: ReportedStatus, lang: Lang) -> &'static str {
         ReportedStatus::Ready => "Ready",
         ReportedStatus::NotReady => "NotReady",
         ReportedStatus::Unknown => "Unknown",
-        ReportedStatus::Deleted => Label::Deleted.text(lang),
-        ReportedStatus::Nothing => Label::Boots.text(lang),
+        ReportedStatus::Deleted => PictureLabel::Deleted.text(lang),
+        ReportedStatus::Nothing => PictureLabel::Boots.text(lang),
     }
 }
 
@@ -156,7 +161,7 @@ fn describe_node<'a>(node: &'a NodeView, lang: Lang, out: &mut Vec<PictureSenten
     parts.extend(node.label().map(|label| label.text(lang).to_owned()));
     parts.extend(node.pressure.iter().map(|pressure| pressure.to_string()));
     if node.cordoned {
-        parts.push(Label::Cordoned.text(lang).to_owned());
+        parts.push(PictureLabel::Cordoned.text(lang).to_owned());
     }
     if node.answers.lost > 0 {
         let args = [("lost", node.answers.lost), ("all", node.answers.all())];
@@ -174,7 +179,7 @@ fn describe_pod(pod: &PodView, lang: Lang) -> String {
             let args = [("percent", (part / 10).to_string())];
             W::Starts.fill(lang, &args)
         }
-        PodDisplayState::Full => Label::Full.text(lang).to_owned(),
+        PodDisplayState::Full => PictureLabel::Full.text(lang).to_owned(),
         PodDisplayState::Broken => pod.word.clone(),
         PodDisplayState::Ends => W::Ends.text(lang).to_owned(),
         PodDisplayState::Gone => W::Gone.text(lang).to_owned(),
@@ -231,10 +236,10 @@ fn describe_rollout_and_autoscaler(
             ("pods", scaler.pods[0].to_string()),
             ("wanted", scaler.pods[1].to_string()),
         ];
-        let mut text = Label::ScalerWants.fill(lang, &args);
+        let mut text = PictureLabel::ScalerWants.fill(lang, &args);
         if let Some(next) = scaler.next {
             let args = [("secs", next.as_secs().to_string())];
-            text = format!("{text}; {}", Label::ScalerNext.fill(lang, &args));
+            text = format!("{text}; {}", PictureLabel::ScalerNext.fill(lang, &args));
         }
         out.push((None, text));
     }
@@ -251,7 +256,7 @@ fn describe_comparison<'a>(
     out.extend(comparison.gain.iter().map(|gain| (None, gain.text.clone())));
     for (at, name) in &comparison.marks {
         let args = [("at", number_format::timestamp(lang, *at)), ("name", name.clone())];
-        out.push((None, Fate::Both.fill(lang, &args)));
+        out.push((None, BranchOutcomeText::Both.fill(lang, &args)));
     }
     out.extend(comparison.why.iter().map(|text| (None, text.clone())));
 }
@@ -261,7 +266,7 @@ fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSenten
     for row in &side.rows {
         let names = [("side", side.name.clone()), ("name", row.name.clone())];
         if row.gaps.is_empty() {
-            out.push((None, Fate::Whole.fill(lang, &names)));
+            out.push((None, BranchOutcomeText::Whole.fill(lang, &names)));
         }
         for gap in &row.gaps {
             let [side, name] = names.clone();
@@ -276,22 +281,22 @@ fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSenten
                 Some(until) => {
                     args.push(("until", number_format::timestamp(lang, until)));
                     args.push(("span", number_format::span(lang, until.since(gap.from))));
-                    Fate::Missing
+                    BranchOutcomeText::Missing
                 }
-                None => Fate::MissingOn,
+                None => BranchOutcomeText::MissingOn,
             };
             out.push((None, key.fill(lang, &args)));
         }
     }
     let args = [("side", side.name.clone()), ("lost", number_format::count(lang, side.lost))];
-    out.push((None, Fate::LostOf.fill(lang, &args)));
+    out.push((None, BranchOutcomeText::LostOf.fill(lang, &args)));
     for (at, name) in &side.marks {
         let args = [
             ("side", side.name.clone()),
             ("at", number_format::timestamp(lang, *at)),
             ("name", name.clone()),
         ];
-        out.push((None, Fate::At.fill(lang, &args)));
+        out.push((None, BranchOutcomeText::At.fill(lang, &args)));
     }
 }
 
@@ -303,45 +308,55 @@ fn describe_election<'a>(
     for member in &election.seats {
         let mut parts = vec![member_state_label(member.standing, lang).to_owned()];
         if member.led {
-            parts.push(Label::OldLeader.text(lang).to_owned());
+            parts.push(PictureLabel::OldLeader.text(lang).to_owned());
         }
-        parts.push(Label::Term.fill(lang, &[("term", member.term.to_string())]));
-        parts.extend(member.is_cut.then(|| Label::Cut.text(lang).to_owned()));
+        parts.push(PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]));
+        parts.extend(member.is_cut.then(|| PictureLabel::Cut.text(lang).to_owned()));
         if member.standing == EtcdMemberState::Candidate {
-            let votes =
-                format!("{} {}/{}", Label::Votes.text(lang), member.votes, election.majority);
+            let votes = format!(
+                "{} {}/{}",
+                PictureLabel::Votes.text(lang),
+                member.votes,
+                election.majority
+            );
             parts.push(votes);
         }
         if let Some(timeout) = member.patience {
-            parts.push(format!("{} %{}", Label::Timer.text(lang), timeout / 10));
+            parts.push(format!("{} %{}", PictureLabel::Timer.text(lang), timeout / 10));
         }
         if let Some(name) = &member.voted {
-            parts.push(Label::VotedFor.fill(lang, &[("name", name.as_str())]));
+            parts.push(PictureLabel::VotedFor.fill(lang, &[("name", name.as_str())]));
         }
         let last = election.first + u64::try_from(member.log.iter().flatten().count()).unwrap_or(0);
-        let log =
-            format!("{} {}–{}", Label::Log.text(lang), election.first, last.saturating_sub(1));
+        let log = format!(
+            "{} {}–{}",
+            PictureLabel::Log.text(lang),
+            election.first,
+            last.saturating_sub(1)
+        );
         parts.push(log);
         out.push((Some(&member.target), format!("{}: {}", member.name, parts.join("; "))));
     }
     let name = |index: usize| election.seats.get(index).map(|member| member.name.as_str());
     for message in &election.messages {
         let key = match message.word {
-            ElectionMessageKind::WouldYou => Label::AskWould,
-            ElectionMessageKind::Vote => Label::AskVote,
-            ElectionMessageKind::Yes => Label::SayYes,
-            ElectionMessageKind::No => Label::SayNo,
-            ElectionMessageKind::Lead => Label::SayLead,
-            ElectionMessageKind::Write => Label::SayWrite,
-            ElectionMessageKind::Have => Label::SayHave,
+            ElectionMessageKind::WouldYou => PictureLabel::AskWould,
+            ElectionMessageKind::Vote => PictureLabel::AskVote,
+            ElectionMessageKind::Yes => PictureLabel::SayYes,
+            ElectionMessageKind::No => PictureLabel::SayNo,
+            ElectionMessageKind::Lead => PictureLabel::SayLead,
+            ElectionMessageKind::Write => PictureLabel::SayWrite,
+            ElectionMessageKind::Have => PictureLabel::SayHave,
             ElectionMessageKind::Other => continue,
         };
         let (from, to) = (name(message.from).unwrap_or(""), name(message.to).unwrap_or(""));
-        let lost = if message.lost { Label::LostRow.text(lang) } else { "" };
+        let lost = if message.lost { PictureLabel::LostRow.text(lang) } else { "" };
         out.push((None, format!("{from} → {to}: {} {lost}", key.text(lang))));
     }
     for entry in &election.events {
         out.push((Some(&entry.target), format!("{}: {}", entry.at, entry.text)));
     }
-    out.extend([Label::Rule1, Label::Rule2].map(|key| (None, key.text(lang).to_owned())));
+    out.extend(
+        [PictureLabel::Rule1, PictureLabel::Rule2].map(|key| (None, key.text(lang).to_owned())),
+    );
 }

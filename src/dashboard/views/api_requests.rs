@@ -13,8 +13,8 @@ use crate::narration::number_format;
 use crate::observe::LoggedCall;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests as words;
-use crate::texts::dashboard::views::api_requests::RequestWords as W;
-use crate::texts::dashboard::views::flow_diagrams::Guards;
+use crate::texts::dashboard::views::api_requests::RequestViewText as W;
+use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText;
 use crate::wire::api::StatusReason;
 use crate::wire::observer_notes::{CallNote, Denial};
 
@@ -193,7 +193,7 @@ pub(super) fn explain_call(cx: &ViewContext<'_>, id: EventId) -> Option<Page> {
         reasons.map(|(key, text)| (key.text(cx.lang).to_owned(), text)).collect(),
     ));
     if let Some(fact) = cx.seen.facts.behind(id) {
-        let heading = Text::new(Role::Title, Guards::SentFor.text(cx.lang));
+        let heading = Text::new(Role::Title, AccessControlFlowText::SentFor.text(cx.lang));
         blocks.extend([Block::Heading(heading), super::why::fact_cause_chain(cx, fact)]);
     }
     Some(Page { title: title(cx, note), blocks })

@@ -11,7 +11,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::{ChartWords as W, Limits, Situation};
+use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel as W, ScalingDecisionText};
 
 use super::shared_helpers::display_key;
 use super::time_series::{SAMPLES, empty_chart, plot, pod_plots};
@@ -51,10 +51,13 @@ pub(super) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
         pods.scalings = history.iter().filter(|decision| decision.rescaled).map(change).collect();
         chart.plots.push(pods);
     }
-    let pending = || Formula { terms: Vec::new(), outcome: Limits::NotYet.text(lang).to_owned() };
+    let pending = || Formula {
+        terms: Vec::new(),
+        outcome: ScalingDecisionText::NotYet.text(lang).to_owned(),
+    };
     chart.formula = Some(latest.map_or_else(pending, |decision| decision.formula(lang)));
     chart.head.says = latest.map_or_else(
-        || Situation::NoMetrics.text(lang).to_owned(),
+        || ChartHeadline::NoMetrics.text(lang).to_owned(),
         |decision| decision.headline(lang),
     );
     chart.head.more = summary(cx, &key, &chart.plots);

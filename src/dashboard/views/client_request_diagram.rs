@@ -12,9 +12,9 @@ use crate::narration::number_format;
 use crate::observe::{ClientRequestPaths, RequestPath, loss_reason_name};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::api_requests::RequestWords;
-use crate::texts::dashboard::views::flow_diagrams::Path as W;
-use crate::texts::dashboard::views::headlines::Arrival;
+use crate::texts::dashboard::views::api_requests::RequestViewText;
+use crate::texts::dashboard::views::flow_diagrams::RequestFlowText as W;
+use crate::texts::dashboard::views::headlines::TrafficHeadline;
 use crate::texts::network::RequestPathText;
 use crate::wire::dns::DnsAnswer;
 use crate::wire::node_machine_messages::EntryPoint;
@@ -116,7 +116,11 @@ fn service_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> {
                 .and(node);
         };
         match has_no_ready_pods(cx, trace) {
-            true => FlowStage::new(&service.name, StageOutcome::Stops, Arrival::NoPod.text(lang)),
+            true => FlowStage::new(
+                &service.name,
+                StageOutcome::Stops,
+                TrafficHeadline::NoPod.text(lang),
+            ),
             false => failure_stage(trace, (stage, &service.name), lang),
         }
     });
@@ -153,7 +157,7 @@ fn last_hop_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> 
     };
     let (entry, failed) = (entry.map(AsRef::as_ref), failed_stage(trace));
     let unreached = |name: &str| {
-        FlowStage::new(name, StageOutcome::Unreached, RequestWords::NotReached.text(lang))
+        FlowStage::new(name, StageOutcome::Unreached, RequestViewText::NotReached.text(lang))
     };
     let mut has_ended = false;
     for stage in expected_stages(cx, entry, failed) {
@@ -295,7 +299,7 @@ pub(super) fn summarize_request(cx: &ViewContext<'_>, trace: &RequestPath) -> Te
     let (lang, end) = (cx.lang, &trace.end);
     if end.beyond.is_some() && has_no_ready_pods(cx, trace) {
         let args = [("service", end.told_of().name.as_str())];
-        return status_line(cx, Role::Bad, &Arrival::NoEndpoint.fill(lang, &args));
+        return status_line(cx, Role::Bad, &TrafficHeadline::NoEndpoint.fill(lang, &args));
     }
     let (role, key) = match failed_stage(trace) {
         None => (Role::Good, W::SaysServed),

@@ -19,8 +19,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, OrderedMap};
 use crate::observe::PodStateGroup;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_map::MapWords;
-use crate::texts::dashboard::views::headlines::Folded;
+use crate::texts::dashboard::views::cluster_map::ClusterMapText;
+use crate::texts::dashboard::views::headlines::CollapsedRowText;
 
 use super::objects::ROWS_MAX;
 use super::process_detail;
@@ -61,7 +61,7 @@ fn collapse_system_pods(cx: &ViewContext<'_>, list: &str, page: &mut Page) {
         for machine in map.groups.iter_mut().flat_map(|group| &mut group.machines) {
             machine.cells.retain(|cell| !hides(cell));
         }
-        let text = Folded::Pods.fill(cx.lang, &[("count", count.to_string())]);
+        let text = CollapsedRowText::Pods.fill(cx.lang, &[("count", count.to_string())]);
         page.blocks.push(collapsed_row(list, text));
     }
 }
@@ -83,16 +83,16 @@ fn machine_list_page(cx: &ViewContext<'_>, only: Option<&str>) -> Page {
             zones.iter().filter(|(zone, _)| only.is_none_or(|only| only == zone.as_str()));
         groups.extend(selected.map(|(zone, nodes)| {
             let title = if named {
-                MapWords::Zone.fill(cx.lang, &[("zone", zone.as_str())])
+                ClusterMapText::Zone.fill(cx.lang, &[("zone", zone.as_str())])
             } else {
-                MapWords::Nodes.text(cx.lang).to_owned()
+                ClusterMapText::Nodes.text(cx.lang).to_owned()
             };
             zone_group(cx, Text::new(Role::Title, title), nodes)
         }));
     }
     groups.extend(pending_pod_group(cx).filter(|_| only.is_none()));
     let blocks = if groups.is_empty() {
-        vec![Block::Prose(vec![Text::plain(MapWords::Nothing.text(cx.lang))])]
+        vec![Block::Prose(vec![Text::plain(ClusterMapText::Nothing.text(cx.lang))])]
     } else {
         vec![Block::Map(MachineMap { groups })]
     };
@@ -111,7 +111,8 @@ fn zone_group(cx: &ViewContext<'_>, mut title: Text, nodes: &[&Node]) -> Machine
         });
         visible.truncate(fit.count().max(1));
         let args = [("count", nodes.len().to_string()), ("shown", visible.len().to_string())];
-        title = title.and(Role::Faint, format!("  {}", MapWords::FirstOf.fill(cx.lang, &args)));
+        title =
+            title.and(Role::Faint, format!("  {}", ClusterMapText::FirstOf.fill(cx.lang, &args)));
     }
     MachineGroup { title, machines: visible.into_iter().map(|node| node_box(cx, node)).collect() }
 }
@@ -128,7 +129,7 @@ fn summary(cx: &ViewContext<'_>) -> String {
         ("running", running.to_string()),
         ("pods", model.count(Kind::Pod).to_string()),
     ];
-    MapWords::Summary.fill(cx.lang, &args)
+    ClusterMapText::Summary.fill(cx.lang, &args)
 }
 
 /// Includes only worker nodes. Control plane nodes have their own group.
@@ -166,7 +167,7 @@ fn control_plane_group(cx: &ViewContext<'_>) -> Option<MachineGroup> {
         .filter(|host| is_control_plane(cx, host))
         .map(|host| control_plane_box(cx, host))
         .collect();
-    let title = Text::new(Role::Title, MapWords::ControlPlane.text(cx.lang));
+    let title = Text::new(Role::Title, ClusterMapText::ControlPlane.text(cx.lang));
     (!machines.is_empty()).then_some(MachineGroup { title, machines })
 }
 
@@ -227,7 +228,7 @@ fn node_box(cx: &ViewContext<'_>, node: &Node) -> MachineBox {
 fn node_notes(cx: &ViewContext<'_>, node: &Node, host: &Host) -> Vec<Text> {
     let mut notes = fault_notes(cx, host);
     if node.spec.unschedulable {
-        let text = MapWords::Cordoned.text(cx.lang);
+        let text = ClusterMapText::Cordoned.text(cx.lang);
         notes.push(Text::state(Role::Warning, text, cx.ascii));
     }
     let planned = well_known_constants::TAINT_CONTROL_PLANE;
@@ -248,9 +249,11 @@ fn fault_notes(cx: &ViewContext<'_>, host: &Host) -> Vec<Text> {
         host.slots.iter().find(|slot| matches!(directory.role(**slot), Some(Seat::Runtime(_))));
     let bad = |text: String| Text::state(Role::Bad, text, cx.ascii);
     match machine.map(|slot| sim.state(*slot)) {
-        Some(ActorState::Crashed) => return vec![bad(MapWords::Off.text(cx.lang).to_owned())],
+        Some(ActorState::Crashed) => {
+            return vec![bad(ClusterMapText::Off.text(cx.lang).to_owned())];
+        }
         Some(ActorState::Paused) => {
-            return vec![bad(MapWords::Frozen.text(cx.lang).to_owned())];
+            return vec![bad(ClusterMapText::Frozen.text(cx.lang).to_owned())];
         }
         Some(ActorState::Running) | None => {}
     }
@@ -261,8 +264,8 @@ fn fault_notes(cx: &ViewContext<'_>, host: &Host) -> Vec<Text> {
     let notes = processes.filter_map(|slot| {
         let key = match sim.state(*slot) {
             ActorState::Running => return None,
-            ActorState::Paused => MapWords::ProcessPaused,
-            ActorState::Crashed => MapWords::ProcessDown,
+            ActorState::Paused => ClusterMapText::ProcessPaused,
+            ActorState::Crashed => ClusterMapText::ProcessDown,
         };
         Some(bad(key.fill(cx.lang, &[("process", directory.name(*slot))])))
     });
@@ -301,11 +304,11 @@ fn pending_pod_group(cx: &ViewContext<'_>) -> Option<MachineGroup> {
     };
     let machine = MachineBox {
         target: None,
-        title: Text::plain(MapWords::WithoutNode.fill(cx.lang, &args)),
+        title: Text::plain(ClusterMapText::WithoutNode.fill(cx.lang, &args)),
         notes: Vec::new(),
         bars: Vec::new(),
         cells,
     };
-    let title = Text::new(Role::Title, MapWords::Waiting.text(cx.lang));
+    let title = Text::new(Role::Title, ClusterMapText::Waiting.text(cx.lang));
     Some(MachineGroup { title, machines: vec![machine] })
 }

@@ -8,7 +8,7 @@ use crate::lab::{FieldDifference as ObjectDiffKind, ObjectDifference};
 use crate::narration::fact_sentence;
 use crate::narration::number_format;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::compare::CompareWords as W;
+use crate::texts::dashboard::views::compare::CompareViewText as W;
 
 use super::shared_helpers::{column, fact_summary};
 

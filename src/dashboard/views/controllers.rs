@@ -13,8 +13,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::controllers as words;
-use crate::texts::dashboard::views::controllers::ControllerWords as W;
-use crate::texts::dashboard::views::flow_diagrams::Loop;
+use crate::texts::dashboard::views::controllers::ControllerViewText as W;
+use crate::texts::dashboard::views::flow_diagrams::ControllerFlowText;
 
 use super::View;
 use super::shared_helpers::{column, format_age, is_alive, numeric_column, row};
@@ -166,17 +166,19 @@ pub(super) fn explain_controller(cx: &ViewContext<'_>, target: &str) -> Option<P
     let mut sentences = vec![work_queue_diagram::build_diagram(cx, &controller).says];
     let mut chain = None;
     match &controller.queue.last {
-        None => sentences.push(Text::plain(Loop::WhyNever.text(lang))),
+        None => sentences.push(Text::plain(ControllerFlowText::WhyNever.text(lang))),
         Some((at, key, _)) => {
             let args = [
                 ("key", work_queue_diagram::format_queue_key(key, lang)),
                 ("span", format_age(Some(*at), cx)),
             ];
-            sentences.push(Text::plain(Loop::WhyLast.fill(lang, &args)));
+            sentences.push(Text::plain(ControllerFlowText::WhyLast.fill(lang, &args)));
             chain = controller
                 .resolve_key(key)
                 .and_then(|(kind, key)| super::why::object_cause_chain(cx, kind, &key));
-            sentences.extend(chain.is_some().then(|| Text::plain(Loop::WhyStory.text(lang))));
+            sentences.extend(
+                chain.is_some().then(|| Text::plain(ControllerFlowText::WhyStory.text(lang))),
+            );
         }
     }
     let blocks = std::iter::once(Block::Prose(sentences)).chain(chain).collect();

@@ -11,8 +11,8 @@ use crate::narration::number_format;
 use crate::observe::{PrefixCounts, PrefixStats};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::etcd as words;
-use crate::texts::dashboard::views::etcd::EtcdWords as W;
-use crate::texts::dashboard::views::flow_diagrams::{Guards, Store};
+use crate::texts::dashboard::views::etcd::EtcdViewText as W;
+use crate::texts::dashboard::views::flow_diagrams::{AccessControlFlowText, StorageFlowText};
 use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
 
 use super::View;
@@ -152,10 +152,10 @@ fn folder_table_page(
     ];
     let empty = label(W::Nothing).to_owned();
     let summary = match readable {
-        0 => Text::new(Role::Strong, Store::SaysTree.text(lang)),
+        0 => Text::new(Role::Strong, StorageFlowText::SaysTree.text(lang)),
         _ => {
             let args = [("count", number_format::count(lang, readable as u64))];
-            status_line(cx, Role::Warning, &Store::SaysSecrets.fill(lang, &args))
+            status_line(cx, Role::Warning, &StorageFlowText::SaysSecrets.fill(lang, &args))
         }
     };
     let summary = Block::Diagram(Diagram { says: summary, ..Diagram::default() });
@@ -261,16 +261,17 @@ fn key_detail_page(cx: &ViewContext<'_>, pair: &KeyValue) -> Page {
 /// The path of a value from the API server to the disk.
 fn storage_diagram(cx: &ViewContext<'_>, pair: &KeyValue) -> Diagram {
     let lang = cx.lang;
-    let station = |name: Store, passing, label: Store| {
+    let station = |name: StorageFlowText, passing, label: StorageFlowText| {
         FlowStage::new(name.text(lang), passing, label.text(lang))
     };
     let object = pair.value.as_object();
     let kind = object.map(Object::kind);
     let (encryption, disk, (role, summary)) = match pair.value.seal() {
         Some(seal) => (
-            station(Store::Encryption, StageOutcome::Passes, Store::Encrypts).and(seal),
-            station(Store::Disk, StageOutcome::Passes, Store::Unreadable),
-            (Role::Good, Store::SaysSealed),
+            station(StorageFlowText::Encryption, StageOutcome::Passes, StorageFlowText::Encrypts)
+                .and(seal),
+            station(StorageFlowText::Disk, StageOutcome::Passes, StorageFlowText::Unreadable),
+            (Role::Good, StorageFlowText::SaysSealed),
         ),
         None => {
             let is_secret = kind == Some(Kind::Secret);
@@ -279,16 +280,28 @@ fn storage_diagram(cx: &ViewContext<'_>, pair: &KeyValue) -> Diagram {
             } else {
                 (StageOutcome::Plain, Role::Good)
             };
-            let encryption = station(Store::Encryption, StageOutcome::Skipped, Store::Without);
-            (encryption, station(Store::Disk, passing, Store::Readable), (role, Store::SaysPlain))
+            let encryption = station(
+                StorageFlowText::Encryption,
+                StageOutcome::Skipped,
+                StorageFlowText::Without,
+            );
+            (
+                encryption,
+                station(StorageFlowText::Disk, passing, StorageFlowText::Readable),
+                (role, StorageFlowText::SaysPlain),
+            )
         }
     };
-    let revision = Guards::Revision.fill(lang, &[("revision", pair.mod_revision.to_string())]);
+    let revision =
+        AccessControlFlowText::Revision.fill(lang, &[("revision", pair.mod_revision.to_string())]);
     let mut stations = Vec::new();
     // A value written directly to etcd did not pass through an API server.
     if let Some(object) = object {
-        let server =
-            FlowStage::new(Store::Server.text(lang), StageOutcome::Plain, object.kind().name());
+        let server = FlowStage::new(
+            StorageFlowText::Server.text(lang),
+            StageOutcome::Plain,
+            object.kind().name(),
+        );
         stations.extend([server.and(&object.meta().name), encryption]);
     }
     stations.extend([FlowStage::new("etcd", StageOutcome::Plain, &revision), disk]);
@@ -301,7 +314,7 @@ pub(super) fn explain_key(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
     let (path, lang) = (target.strip_prefix(TARGET_PREFIX)?, cx.lang);
     let title = Text::new(Role::Strong, path);
     if cx.seen.folders.as_ref().is_some_and(|folders| folders.whole(path).keys > MAX_KEYS_READ) {
-        let note = Block::Prose(vec![Text::plain(Store::WhyMany.text(lang))]);
+        let note = Block::Prose(vec![Text::plain(StorageFlowText::WhyMany.text(lang))]);
         return Some(Page { title, blocks: vec![note] });
     }
     let pairs = etcd_key_tree::filter_by_folder(cx.run.sim().world().stored_pairs(path), path);
@@ -311,11 +324,13 @@ pub(super) fn explain_key(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
         object.and_then(|object| super::why::object_cause_chain(cx, object.kind(), &object.key()));
     let first = match pair.key == path {
         true => storage_diagram(cx, pair).says,
-        false => {
-            Text::new(Role::Strong, Store::WhyNewest.fill(lang, &[("key", pair.key.as_str())]))
-        }
+        false => Text::new(
+            Role::Strong,
+            StorageFlowText::WhyNewest.fill(lang, &[("key", pair.key.as_str())]),
+        ),
     };
-    let key = if chain.is_some() { Store::WhyWritten } else { Store::WhyRoutine };
+    let key =
+        if chain.is_some() { StorageFlowText::WhyWritten } else { StorageFlowText::WhyRoutine };
     let written = Text::plain(key.fill(lang, &[("revision", pair.mod_revision.to_string())]));
     Some(Page {
         title,

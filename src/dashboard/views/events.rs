@@ -12,8 +12,8 @@ use crate::narration::number_format;
 use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::events as words;
-use crate::texts::dashboard::views::events::LogWords;
-use crate::texts::dashboard::views::headlines::{Folded, Frame};
+use crate::texts::dashboard::views::events::EventLogText;
+use crate::texts::dashboard::views::headlines::{CollapsedRowText, ViewHeadline};
 use crate::wire::Note;
 use crate::wire::observer_notes::RequestNote;
 
@@ -37,18 +37,19 @@ pub(super) const VIEW: View =
 /// Reports the latest event in the map's log.
 fn headline(cx: &ViewContext<'_>) -> Headline {
     let Some(last) = super::map::recent_events::latest_entries(cx, 1).pop() else {
-        return super::headline::new(Frame::Quiet.text(cx.lang), "");
+        return super::headline::new(ViewHeadline::Quiet.text(cx.lang), "");
     };
     let fact = if let Target::Fact(id) = last.target { cx.seen.facts.get(id) } else { None };
-    let ago =
-        |fact: &Fact| Frame::LatestAgo.fill(cx.lang, &[("age", format_age(Some(fact.at), cx))]);
-    let summary = Frame::Latest.fill(cx.lang, &[("what", last.text)]);
+    let ago = |fact: &Fact| {
+        ViewHeadline::LatestAgo.fill(cx.lang, &[("age", format_age(Some(fact.at), cx))])
+    };
+    let summary = ViewHeadline::Latest.fill(cx.lang, &[("what", last.text)]);
     super::headline::new(summary, fact.map(ago).unwrap_or_default())
 }
 
 fn page(cx: &ViewContext<'_>) -> Page {
     let facts = &cx.seen.facts;
-    let label = |key: LogWords| key.text(cx.lang);
+    let label = |key: EventLogText| key.text(cx.lang);
     let mut rows: Vec<PageRow> = Vec::new();
     let (collapses, mut system) = (cx.filter.is_empty() && cx.inside.is_none(), 0);
     let mut streak: Vec<LossGroup<'_>> = Vec::new();
@@ -80,17 +81,17 @@ fn page(cx: &ViewContext<'_>) -> Page {
         newest.now = true;
     }
     let empty = if cx.filter.is_empty() {
-        label(LogWords::Empty).to_owned()
+        label(EventLogText::Empty).to_owned()
     } else {
-        LogWords::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())])
+        EventLogText::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())])
     };
     let columns = vec![
-        column(label(LogWords::Time), SizeTier::Small, 10, 0),
-        column(label(LogWords::What), SizeTier::Small, 30, 1),
+        column(label(EventLogText::Time), SizeTier::Small, 10, 0),
+        column(label(EventLogText::What), SizeTier::Small, 30, 1),
     ];
     let mut blocks = vec![Block::Table(Table { columns, rows, empty })];
     let count = number_format::count(cx.lang, system as u64);
-    let text = Folded::Lines.fill(cx.lang, &[("count", count)]);
+    let text = CollapsedRowText::Lines.fill(cx.lang, &[("count", count)]);
     blocks.extend((system > 0).then(|| collapsed_row("log", text)));
     Page { title: Text::default(), blocks }
 }
@@ -136,7 +137,7 @@ fn drain_loss_rows(cx: &ViewContext<'_>, streak: &mut Vec<LossGroup<'_>>) -> Vec
                 ("last", number_format::timestamp(cx.lang, last)),
             ];
             row.cells.push(
-                text.and(Role::Strong, format!("  {}", LogWords::Times.fill(cx.lang, &args))),
+                text.and(Role::Strong, format!("  {}", EventLogText::Times.fill(cx.lang, &args))),
             );
         }
         Some(row)
@@ -167,33 +168,37 @@ fn fact_rows(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Vec<PageRow> {
 /// Shows a fact's fields, causes and consequences.
 pub(super) fn fact_detail_page(cx: &ViewContext<'_>, id: FactId) -> Page {
     let facts = &cx.seen.facts;
-    let label = |key: LogWords| key.text(cx.lang);
+    let label = |key: EventLogText| key.text(cx.lang);
     let Some(fact) = facts.get(id) else {
-        let text = Text::state(Role::Unknown, label(LogWords::Unknown), cx.ascii);
+        let text = Text::state(Role::Unknown, label(EventLogText::Unknown), cx.ascii);
         return Page { title: Text::default(), blocks: vec![Block::Prose(vec![text])] };
     };
     let entries = fact_fields(fact, cx);
     let name = process_name(cx, fact.actor);
-    let actor = if fact.actor == Slot::OUTSIDE { label(LogWords::Outside) } else { name.as_str() };
+    let actor =
+        if fact.actor == Slot::OUTSIDE { label(EventLogText::Outside) } else { name.as_str() };
     let mut pairs = vec![
-        (label(LogWords::At).to_owned(), Text::plain(number_format::timestamp(cx.lang, fact.at))),
-        (label(LogWords::Actor).to_owned(), Text::plain(actor)),
-        (label(LogWords::Event).to_owned(), Text::plain(fact.event.0.to_string())),
+        (
+            label(EventLogText::At).to_owned(),
+            Text::plain(number_format::timestamp(cx.lang, fact.at)),
+        ),
+        (label(EventLogText::Actor).to_owned(), Text::plain(actor)),
+        (label(EventLogText::Event).to_owned(), Text::plain(fact.event.0.to_string())),
     ];
     for (kind, key) in entries.iter().filter_map(|entry| entry.object.as_ref()).take(1) {
         let name = fact_sentence::object_name(*kind, key);
-        pairs.push((label(LogWords::About).to_owned(), Text::plain(name)));
+        pairs.push((label(EventLogText::About).to_owned(), Text::plain(name)));
     }
     for entry in &entries {
         let fields = format_fields(entry, cx.lang).into_iter();
         pairs.extend(fields.map(|(name, value)| (name, Text::plain(value))));
     }
     let sentences = entries.iter().map(|entry| fact_text(entry, cx)).collect();
-    let heading = |key: LogWords| Block::Heading(Text::new(Role::Title, label(key)));
+    let heading = |key: EventLogText| Block::Heading(Text::new(Role::Title, label(key)));
     let mut blocks = vec![Block::Prose(sentences), Block::Pairs(pairs)];
-    blocks.push(heading(LogWords::Causes));
+    blocks.push(heading(EventLogText::Causes));
     blocks.push(why::fact_cause_chain(cx, id));
-    blocks.push(heading(LogWords::Consequences));
+    blocks.push(heading(EventLogText::Consequences));
     let links: Vec<ChainLink> = facts
         .consequences(id)
         .filter_map(|next| facts.get(next).map(|fact| (next, fact)))
@@ -205,7 +210,7 @@ pub(super) fn fact_detail_page(cx: &ViewContext<'_>, id: FactId) -> Page {
         })
         .collect();
     blocks.push(if links.is_empty() {
-        Block::Prose(vec![Text::new(Role::Faint, label(LogWords::NoConsequences))])
+        Block::Prose(vec![Text::new(Role::Faint, label(EventLogText::NoConsequences))])
     } else {
         Block::Chain(links)
     });

@@ -13,7 +13,7 @@ use crate::narration::verdict::describe_broken_property;
 use crate::narration::{fact_sentence, number_format, observed_values};
 use crate::scenario::expect::Expectation;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::headlines::Frame as W;
+use crate::texts::dashboard::views::headlines::ViewHeadline as W;
 use crate::texts::etcd_properties::EtcdRunMessage;
 
 use super::View;
@@ -217,9 +217,9 @@ pub(super) fn for_unhealthy_objects(cx: &ViewContext<'_>) -> Headline {
     let rest = unhealthy.len() - names.len();
     names.extend((rest > 0).then(|| W::Others.fill(lang, &[("count", rest.to_string())])));
     match (unhealthy.is_empty(), model.count(Kind::Node)) {
-        (false, _) => new(W::NotAsWanted.text(lang), format!("{}.", names.join("; "))),
+        (false, _) => new(W::NotInDesiredState.text(lang), format!("{}.", names.join("; "))),
         (true, _) if cx.run.plan().by_hand.is_some() => new(W::NoApi.text(lang), ""),
         (true, 0) => new(W::NoNodes.text(lang), ""),
-        (true, _) => new(W::AsWanted.text(lang), ""),
+        (true, _) => new(W::InDesiredState.text(lang), ""),
     }
 }

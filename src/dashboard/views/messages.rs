@@ -13,8 +13,8 @@ use crate::narration::number_format;
 use crate::observe::Delivery;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::messages as words;
-use crate::texts::dashboard::views::messages::MessageWords as W;
-use crate::texts::dashboard::views::object_story::Story;
+use crate::texts::dashboard::views::messages::MessageViewText as W;
+use crate::texts::dashboard::views::object_story::ObjectHistoryText;
 
 use super::View;
 use super::object_story;
@@ -41,23 +41,22 @@ fn shows_object_history(cx: &ViewContext<'_>) -> bool {
 
 fn headline(cx: &ViewContext<'_>) -> Headline {
     let (lang, new) = (cx.lang, super::headline::new);
-    let tr = |key: Story| key.text(lang).to_owned();
+    let tr = |key: ObjectHistoryText| key.text(lang).to_owned();
     if cx.seen.tape.deliveries().next().is_none() {
-        return new(tr(Story::SaysNothing), String::new());
+        return new(tr(ObjectHistoryText::HeadlineEmpty), String::new());
     }
     if !cx.filter.is_empty() {
-        return new(tr(Story::SaysFiltered), String::new());
+        return new(tr(ObjectHistoryText::HeadlineFiltered), String::new());
     }
     if !shows_object_history(cx) {
-        return new(tr(Story::SaysAll), tr(Story::Back));
+        return new(tr(ObjectHistoryText::HeadlineAll), tr(ObjectHistoryText::Back));
     }
     let summary = match object_story::focused_object(cx) {
-        Some((kind, key)) => {
-            Story::Says.fill(lang, &[("object", fact_sentence::object_name(kind, &key))])
-        }
-        None => tr(Story::SaysNothing),
+        Some((kind, key)) => ObjectHistoryText::Headline
+            .fill(lang, &[("object", fact_sentence::object_name(kind, &key))]),
+        None => tr(ObjectHistoryText::HeadlineEmpty),
     };
-    new(summary, tr(Story::Hidden))
+    new(summary, tr(ObjectHistoryText::Hidden))
 }
 
 type DeliveryIndex<'a> = OrderedMap<EventId, &'a Delivery>;

@@ -17,7 +17,7 @@ use crate::scenario::steps::Action;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::metrics as words;
-use crate::texts::dashboard::views::metrics::FigureWords as W;
+use crate::texts::dashboard::views::metrics::MetricsViewText as W;
 use crate::wire::api::StatusReason;
 
 use super::View;

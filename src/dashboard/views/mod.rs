@@ -79,7 +79,7 @@ pub use compare::compare_page;
 pub(crate) use metrics::is_autoscaling_scenario;
 pub use why::{causes_page, last_events, recent_activity_page, side_panel_blocks};
 
-use crate::texts::dashboard::views::cluster_picture::Headline;
+use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::{Key as _, LocalizedText};
 
@@ -195,7 +195,7 @@ impl View {
             return Some(EtcdRunMessage::NoView.fill(cx.lang, &args));
         }
         (self.needs_kubernetes && plan.by_hand.is_some())
-            .then(|| Headline::NoKubernetes.fill(cx.lang, &args))
+            .then(|| PictureHeadline::NoKubernetes.fill(cx.lang, &args))
     }
 
     /// Builds the detail page of the opened target, or the view's main page if nothing is open.

@@ -18,10 +18,10 @@ use crate::narration::fact_sentence::loss_reason_text;
 use crate::narration::number_format;
 use crate::observe::{RequestCounts, loss_reason_name};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::headlines::Arrival;
+use crate::texts::dashboard::views::headlines::TrafficHeadline;
 use crate::texts::dashboard::views::net as words;
-use crate::texts::dashboard::views::net::NetWords as W;
-use crate::texts::dashboard::views::objects::ObjectWords;
+use crate::texts::dashboard::views::net::NetworkViewText as W;
+use crate::texts::dashboard::views::objects::ObjectViewText;
 use crate::texts::verdict::VerdictText;
 use crate::wire::node_machine_messages::ServiceRules;
 
@@ -79,7 +79,7 @@ fn page(cx: &ViewContext<'_>) -> Page {
     if has_paths(cx) {
         blocks.extend([
             client_table(cx),
-            heading(Arrival::Services.text(cx.lang)),
+            heading(TrafficHeadline::Services.text(cx.lang)),
             service_table(cx, None),
         ]);
     } else {
@@ -129,7 +129,7 @@ fn service_table(cx: &ViewContext<'_>, only: Option<&ObjectKey>) -> Block {
     let rows = rows.map(|(index, service)| service_row(cx, service, index < checked_max));
     let mut rows: Vec<PageRow> = rows.collect();
     if omitted > 0 {
-        let text = ObjectWords::More.fill(cx.lang, &[("count", omitted.to_string())]);
+        let text = ObjectViewText::More.fill(cx.lang, &[("count", omitted.to_string())]);
         rows.push(PageRow { target: None, cells: vec![Text::new(Role::Faint, text)], now: false });
     }
     Block::Table(Table { columns, rows, empty: tr(W::NoServices).to_owned() })
@@ -199,7 +199,7 @@ fn client_table(cx: &ViewContext<'_>) -> Block {
     ];
     if has_paths {
         columns.iter_mut().skip(3).for_each(|column| column.from = SizeTier::Wide);
-        columns.insert(1, column(Arrival::Now.text(cx.lang), SizeTier::Small, 16, 0));
+        columns.insert(1, column(TrafficHeadline::Now.text(cx.lang), SizeTier::Small, 16, 0));
     }
     let clients = cx.seen.metrics.clients.iter();
     let rows = clients.map(|(name, counts)| {
@@ -214,7 +214,7 @@ fn client_table(cx: &ViewContext<'_>) -> Block {
             Text::plain(format_loss_reasons(cx, counts)),
         ];
         if has_paths {
-            let stopped = || Text::new(Role::Faint, Arrival::Stopped.text(cx.lang));
+            let stopped = || Text::new(Role::Faint, TrafficHeadline::Stopped.text(cx.lang));
             cells.insert(
                 1,
                 traffic_state::current_request(cx, name)

@@ -14,7 +14,7 @@ use crate::narration::fact_sentence;
 use crate::narration::number_format;
 use crate::narration::object_state;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::objects::ObjectWords as W;
+use crate::texts::dashboard::views::objects::ObjectViewText as W;
 
 use super::object_table;
 use super::objects::ROWS_MAX;

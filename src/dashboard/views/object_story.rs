@@ -12,7 +12,7 @@ use crate::narration::fact_sentence::{field, object_name};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, ObjectChange};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::object_story::Story as W;
+use crate::texts::dashboard::views::object_story::ObjectHistoryText as W;
 use crate::wire::Note;
 
 use super::headline::text_without_icon;
@@ -243,7 +243,7 @@ fn step_from_fact(
             return Some((
                 SequenceParty::Api,
                 SequenceParty::User,
-                W::Held.text(cx.lang).to_owned(),
+                W::EvictionRefused.text(cx.lang).to_owned(),
             ));
         }
         FactKind::Noted(_) => return None,
@@ -314,13 +314,13 @@ fn status_step(
             (kubelet, W::Ended)
         }
         "node.ready" if field(fields, "status") == "Unknown" => {
-            (SequenceParty::Controller, W::Silent)
+            (SequenceParty::Controller, W::NodeUnknown)
         }
         "node.ready" => (kubelet, W::NodeStatus),
         "event" if is_from_kubelet && field(fields, "reason") == "Started" => {
             return Some((kubelet, SequenceParty::Runtime, W::Start));
         }
-        "event" if is_from_kubelet && field(fields, "type") == "Warning" => (kubelet, W::Trouble),
+        "event" if is_from_kubelet && field(fields, "type") == "Warning" => (kubelet, W::Problem),
         _ => return None,
     };
     Some((from, SequenceParty::Api, key))

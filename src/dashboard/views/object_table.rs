@@ -7,7 +7,7 @@ use crate::dashboard::page_model::{Column, PageRow, Role, SizeTier, Target, Text
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::objects::ObjectWords as W;
+use crate::texts::dashboard::views::objects::ObjectViewText as W;
 
 use super::shared_helpers::{
     column, display_key, format_age, node_state, number_text, numeric_column, pod_state,

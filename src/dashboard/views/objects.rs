@@ -17,9 +17,9 @@ use crate::kernel::OrderedSet;
 use crate::narration::number_format;
 use crate::observe::{PodStateGroup, is_system_pod};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::headlines::Folded;
+use crate::texts::dashboard::views::headlines::CollapsedRowText;
 use crate::texts::dashboard::views::objects as words;
-use crate::texts::dashboard::views::objects::ObjectWords;
+use crate::texts::dashboard::views::objects::ObjectViewText;
 use crate::texts::fold;
 
 use super::View;
@@ -65,8 +65,9 @@ fn collapse_system_rows(cx: &ViewContext<'_>, (kind, is_unfolded): (Kind, bool),
         table.rows.iter_mut().filter(|row| hides(row)).take(1).for_each(|row| row.now = true);
     } else if count > 1 && (count < table.rows.len() || kind == Kind::Pod) {
         table.rows.retain(|row| !hides(row));
-        Folded::OnlySystem.text(cx.lang).clone_into(&mut table.empty);
-        let key = if kind == Kind::Pod { Folded::Pods } else { Folded::Objects };
+        CollapsedRowText::OnlySystem.text(cx.lang).clone_into(&mut table.empty);
+        let key =
+            if kind == Kind::Pod { CollapsedRowText::Pods } else { CollapsedRowText::Objects };
         let text = key.fill(cx.lang, &[("count", count.to_string())]);
         page.blocks.push(system_objects::collapsed_row(&format!("kind/{kind}"), text));
     }
@@ -74,11 +75,11 @@ fn collapse_system_rows(cx: &ViewContext<'_>, (kind, is_unfolded): (Kind, bool),
 
 /// All kinds that have objects.
 fn page(cx: &ViewContext<'_>) -> Page {
-    let tr = |key: ObjectWords| key.text(cx.lang);
+    let tr = |key: ObjectViewText| key.text(cx.lang);
     let columns = vec![
-        column(tr(ObjectWords::Kind), SizeTier::Small, 14, 0),
-        numeric_column(tr(ObjectWords::Count), SizeTier::Small, 5),
-        column(tr(ObjectWords::Summary), SizeTier::Small, 20, 1),
+        column(tr(ObjectViewText::Kind), SizeTier::Small, 14, 0),
+        numeric_column(tr(ObjectViewText::Count), SizeTier::Small, 5),
+        column(tr(ObjectViewText::Summary), SizeTier::Small, 20, 1),
     ];
     let model = &cx.seen.model;
     let counts = Kind::ALL.into_iter().map(|kind| (kind, model.count(kind)));
@@ -91,7 +92,7 @@ fn page(cx: &ViewContext<'_>) -> Page {
             row(target, vec![name, Text::plain(count), state_summary(cx, kind)])
         });
     let rows = rows.collect();
-    let empty = tr(ObjectWords::NoObjects).to_owned();
+    let empty = tr(ObjectViewText::NoObjects).to_owned();
     let table = Block::Table(Table { columns, rows, empty });
     Page { title: Text::default(), blocks: vec![table] }
 }
@@ -139,18 +140,18 @@ fn kind_page(cx: &ViewContext<'_>, kind: Kind) -> Page {
     } else {
         filter_rows(cx, rows)
     };
-    let empty = ObjectWords::Empty.text(cx.lang).to_owned();
+    let empty = ObjectViewText::Empty.text(cx.lang).to_owned();
     let count = if prefilters { format!(" ({total}+)") } else { format!(" ({total})") };
     let title = Text::new(Role::Strong, kind.name()).and(Role::Faint, count);
     let table = Table { columns: object_table::columns(cx, kind), rows, empty };
     let mut blocks = vec![Block::Table(table)];
     if prefilters {
         let args = [("count", number_format::count(cx.lang, CANDIDATES_MAX as u64))];
-        let hint = Text::new(Role::Faint, ObjectWords::Sifted.fill(cx.lang, &args));
+        let hint = Text::new(Role::Faint, ObjectViewText::Sifted.fill(cx.lang, &args));
         blocks.insert(0, Block::Prose(vec![hint]));
     } else if total > ROWS_MAX {
         let args = [("count", number_format::count(cx.lang, (total - ROWS_MAX) as u64))];
-        let more = Text::new(Role::Faint, ObjectWords::More.fill(cx.lang, &args));
+        let more = Text::new(Role::Faint, ObjectViewText::More.fill(cx.lang, &args));
         blocks.push(Block::Prose(vec![more]));
     }
     Page { title, blocks }

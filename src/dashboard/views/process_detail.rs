@@ -9,7 +9,7 @@ use crate::kernel::Slot;
 use crate::narration::number_format;
 use crate::raft::Role as RaftRole;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_map::MapWords;
+use crate::texts::dashboard::views::cluster_map::ClusterMapText;
 
 use super::shared_helpers::{fact_summary, is_alive, process_name};
 
@@ -40,10 +40,10 @@ pub(super) fn process_cell(cx: &ViewContext<'_>, slot: Slot) -> Cell {
 
 /// The display style and label for the state of a process.
 pub(super) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String) {
-    let tr = |key: MapWords| key.text(cx.lang).to_owned();
+    let tr = |key: ClusterMapText| key.text(cx.lang).to_owned();
     match cx.run.sim().state(slot) {
-        ActorState::Crashed => return (Role::Bad, tr(MapWords::Crashed)),
-        ActorState::Paused => return (Role::Bad, tr(MapWords::Paused)),
+        ActorState::Crashed => return (Role::Bad, tr(ClusterMapText::Crashed)),
+        ActorState::Paused => return (Role::Bad, tr(ClusterMapText::Paused)),
         ActorState::Running => {}
     }
     let world = cx.run.sim().world();
@@ -52,12 +52,14 @@ pub(super) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String)
     match cx.seen.directory.role(slot) {
         Some(Seat::Etcd(number)) => etcd_status(cx, number),
         Some(Seat::Scheduler(_)) if is_leader(ElectionGroup::Scheduler) => {
-            (Role::Leader, tr(MapWords::Leader))
+            (Role::Leader, tr(ClusterMapText::Leader))
         }
         Some(Seat::Controllers(_)) if is_leader(ElectionGroup::Controllers) => {
-            (Role::Leader, tr(MapWords::Leader))
+            (Role::Leader, tr(ClusterMapText::Leader))
         }
-        Some(Seat::Scheduler(_) | Seat::Controllers(_)) => (Role::Follower, tr(MapWords::Standby)),
+        Some(Seat::Scheduler(_) | Seat::Controllers(_)) => {
+            (Role::Follower, tr(ClusterMapText::Standby))
+        }
         Some(
             Seat::Kubectl
             | Seat::Balancer
@@ -71,7 +73,7 @@ pub(super) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String)
             | Seat::Authorizer
             | Seat::Cloud,
         )
-        | None => (Role::Good, tr(MapWords::Works)),
+        | None => (Role::Good, tr(ClusterMapText::Works)),
     }
 }
 
@@ -81,25 +83,27 @@ fn etcd_status(cx: &ViewContext<'_>, number: u32) -> (Role, String) {
         return (Role::Unknown, String::new());
     };
     let (role, key) = match member.node().role() {
-        RaftRole::Leader => (Role::Leader, MapWords::Leader),
-        RaftRole::Candidate | RaftRole::PreCandidate => (Role::Candidate, MapWords::Candidate),
-        RaftRole::Follower => (Role::Follower, MapWords::Follower),
+        RaftRole::Leader => (Role::Leader, ClusterMapText::Leader),
+        RaftRole::Candidate | RaftRole::PreCandidate => {
+            (Role::Candidate, ClusterMapText::Candidate)
+        }
+        RaftRole::Follower => (Role::Follower, ClusterMapText::Follower),
     };
     let args = [("role", key.text(cx.lang).to_owned()), ("term", member.node().term().to_string())];
-    (role, MapWords::Term.fill(cx.lang, &args))
+    (role, ClusterMapText::Term.fill(cx.lang, &args))
 }
 
 /// Shows the state and latest actions of a process.
 pub(super) fn page(cx: &ViewContext<'_>, slot: Slot) -> Page {
     let directory = &cx.seen.directory;
     let (role, status) = process_status(cx, slot);
-    let label = |key: MapWords| key.text(cx.lang).to_owned();
+    let label = |key: ClusterMapText| key.text(cx.lang).to_owned();
     let mut pairs = vec![
-        (label(MapWords::Process), Text::plain(process_name(cx, slot))),
-        (label(MapWords::State), Text::state(role, status, cx.ascii)),
+        (label(ClusterMapText::Process), Text::plain(process_name(cx, slot))),
+        (label(ClusterMapText::State), Text::state(role, status, cx.ascii)),
     ];
     if let Some(host) = directory.machine_of(slot) {
-        pairs.push((label(MapWords::Machine), Text::plain(host.name.as_str())));
+        pairs.push((label(ClusterMapText::Machine), Text::plain(host.name.as_str())));
     }
     let facts = &cx.seen.facts;
     let mut links: Vec<ChainLink> = facts

@@ -14,7 +14,7 @@ use crate::observe::{BrokenProperty, Delivery};
 use crate::raft::{Index, NodeId, Role as RaftRole};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::cluster_picture::Headline as W;
+use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
 use crate::wire::etcd::member_number;
 
 use super::map::{is_partitioned, last_step_sentence, leader, member_role, recent_events};

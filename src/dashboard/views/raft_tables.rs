@@ -11,7 +11,7 @@ use crate::narration::number_format;
 use crate::raft::{Index, NodeId, Position, Progress, ProgressState, Role as RaftRole, Term};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::raft as words;
-use crate::texts::dashboard::views::raft::RaftWords as W;
+use crate::texts::dashboard::views::raft::RaftViewText as W;
 
 use super::View;
 use super::map::member_role;

@@ -10,8 +10,8 @@ use crate::narration::client_names::client_name;
 use crate::narration::request_network_path::{self, PathSection};
 use crate::observe::{FactId, FactKind, RequestPath};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::api_requests::RequestWords;
-use crate::texts::dashboard::views::flow_diagrams::Path;
+use crate::texts::dashboard::views::api_requests::RequestViewText;
+use crate::texts::dashboard::views::flow_diagrams::RequestFlowText;
 use crate::texts::network::RequestPathText as W;
 use crate::wire::Note;
 use crate::wire::observer_notes::CallNote;
@@ -64,11 +64,15 @@ pub(super) fn explain_client(cx: &ViewContext<'_>, target: &str) -> Option<Page>
     let paths = cx.seen.ways.of(name);
     let mut blocks = Vec::new();
     if counts.lost() == 0 {
-        blocks.push(Block::Prose(vec![status_line(cx, Role::Good, Path::NoneLost.text(cx.lang))]));
+        blocks.push(Block::Prose(vec![status_line(
+            cx,
+            Role::Good,
+            RequestFlowText::NoneLost.text(cx.lang),
+        )]));
         let pod = paths.and_then(|paths| paths.served.as_ref()?.end.pod.as_ref());
         if let Some(chain) = pod.and_then(|pod| super::why::object_cause_chain(cx, Kind::Pod, pod))
         {
-            let heading = Text::new(Role::Title, Path::Answerer.text(cx.lang));
+            let heading = Text::new(Role::Title, RequestFlowText::Answerer.text(cx.lang));
             blocks.extend([Block::Heading(heading), chain]);
         }
     } else {
@@ -103,19 +107,20 @@ pub(super) fn dns_record_blocks(cx: &ViewContext<'_>, service: &ObjectKey) -> Ve
 
 pub(super) fn changed_field_blocks(cx: &ViewContext<'_>, note: &CallNote) -> Vec<Block> {
     let Some((before, after)) = note.change.as_deref() else { return Vec::new() };
-    let tr = |key: RequestWords| key.text(cx.lang);
+    let tr = |key: RequestViewText| key.text(cx.lang);
     let headers = match note.verb {
-        "create" if note.part.is_empty() => [RequestWords::Sent, RequestWords::Stored],
-        _ => [RequestWords::Before, RequestWords::After],
+        "create" if note.part.is_empty() => [RequestViewText::Sent, RequestViewText::Stored],
+        _ => [RequestViewText::Before, RequestViewText::After],
     };
-    let headers = [RequestWords::Field].into_iter().chain(headers);
+    let headers = [RequestViewText::Field].into_iter().chain(headers);
     let columns = headers.map(|header| column(tr(header), SizeTier::Small, 14, 1)).collect();
     let rows = differing_fields(before, after).into_iter().map(|(path, old, new)| PageRow {
         cells: vec![Text::plain(path), Text::new(Role::Faint, old), Text::plain(new)],
         ..PageRow::default()
     });
-    let table = Table { columns, rows: rows.collect(), empty: tr(RequestWords::Ticks).to_owned() };
-    vec![Block::Heading(Text::new(Role::Title, tr(RequestWords::Change))), Block::Table(table)]
+    let table =
+        Table { columns, rows: rows.collect(), empty: tr(RequestViewText::Ticks).to_owned() };
+    vec![Block::Heading(Text::new(Role::Title, tr(RequestViewText::Change))), Block::Table(table)]
 }
 
 fn section_blocks((title, lines): PathSection) -> [Block; 2] {

@@ -13,9 +13,9 @@ use crate::kernel::OrderedMap;
 use crate::narration::number_format;
 use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::headlines::Placement;
+use crate::texts::dashboard::views::headlines::SchedulerHeadline;
 use crate::texts::dashboard::views::scheduler as words;
-use crate::texts::dashboard::views::scheduler::SchedulerWords as W;
+use crate::texts::dashboard::views::scheduler::SchedulerViewText as W;
 use crate::wire::Note;
 use crate::wire::observer_notes::{DecisionNote, NodeScore};
 
@@ -40,11 +40,14 @@ fn headline(cx: &ViewContext<'_>) -> Headline {
     let leader = cx.run.sim().world().leader(ElectionGroup::Scheduler, |slot| is_alive(cx, slot));
     let first = model.backlog().waiting().next().filter(|_| waiting > 0);
     let pending = first.map(|pod| match waiting {
-        1 => Placement::Waits.fill(lang, &[("pod", display_key(pod))]),
-        count => Placement::WaitMany.fill(lang, &[("count", count.to_string())]),
+        1 => SchedulerHeadline::Waits.fill(lang, &[("pod", display_key(pod))]),
+        count => SchedulerHeadline::WaitMany.fill(lang, &[("count", count.to_string())]),
     });
     if leader.is_none() {
-        return new(Placement::Nobody.text(lang).to_owned(), pending.unwrap_or_default());
+        return new(
+            SchedulerHeadline::NoScheduler.text(lang).to_owned(),
+            pending.unwrap_or_default(),
+        );
     }
     if let Some(pending) = pending {
         return new(pending, first.and_then(|pod| main_filter_reason(cx, pod)).unwrap_or_default());
@@ -52,18 +55,18 @@ fn headline(cx: &ViewContext<'_>) -> Headline {
     let last =
         latest_decisions(cx, 1).pop().and_then(|(_, _, note)| Some((note, note.node.as_ref()?)));
     let Some((note, node)) = last else {
-        return new(Placement::Idle.text(lang).to_owned(), String::new());
+        return new(SchedulerHeadline::Idle.text(lang).to_owned(), String::new());
     };
     let best = note.scored.iter().map(|score| score.total).max();
     let (reason, count) = match note.scored.iter().filter(|score| Some(score.total) == best).count()
     {
-        _ if note.scored.len() <= 1 => (Placement::Only, 1),
-        1 => (Placement::Best, note.scored.len()),
-        tied => (Placement::Tie, tied),
+        _ if note.scored.len() <= 1 => (SchedulerHeadline::Only, 1),
+        1 => (SchedulerHeadline::Best, note.scored.len()),
+        tied => (SchedulerHeadline::Tie, tied),
     };
     let args =
         [("pod", display_key(&note.pod)), ("node", node.to_string()), ("count", count.to_string())];
-    new(Placement::Placed.fill(lang, &args), reason.fill(lang, &args))
+    new(SchedulerHeadline::Placed.fill(lang, &args), reason.fill(lang, &args))
 }
 
 /// The most common filter reason in the pod's last scheduling attempt.
@@ -81,7 +84,7 @@ fn main_filter_reason(cx: &ViewContext<'_>, pod: &ObjectKey) -> Option<String> {
     // The control plane taint appears in every failure, so rank it last.
     let weight = |(reason, count): &(&str, usize)| (!reason.contains("control-plane"), *count);
     let (reason, _) = reasons.into_iter().max_by_key(weight)?;
-    Some(Placement::Unfit.fill(cx.lang, &[("why", reason)]))
+    Some(SchedulerHeadline::Unschedulable.fill(cx.lang, &[("why", reason)]))
 }
 
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {

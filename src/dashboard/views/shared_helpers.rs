@@ -25,8 +25,8 @@ use crate::observe::{
 };
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::headlines::Folded;
-use crate::texts::dashboard::views::objects::ObjectWords;
+use crate::texts::dashboard::views::headlines::CollapsedRowText;
+use crate::texts::dashboard::views::objects::ObjectViewText;
 
 /// A left-aligned text column.
 pub(super) fn column(head: &str, from: SizeTier, min: u16, share: u16) -> Column {
@@ -72,7 +72,10 @@ pub(super) const fn role_for_tone(tone: LineSeverity) -> Role {
 /// Formats fact fields as a sentence with a status symbol.
 pub(super) fn fact_text(fields: &FactFields, cx: &ViewContext<'_>) -> Text {
     if fields.what == "endpoints.ready" && is_unchanged(fields) {
-        return Text::new(Role::Faint, Folded::SameEndpoints.fill(cx.lang, &fields.fields));
+        return Text::new(
+            Role::Faint,
+            CollapsedRowText::SameEndpoints.fill(cx.lang, &fields.fields),
+        );
     }
     let (tone, sentence) = format_fact(fields, cx.lang);
     let role = role_for_tone(tone);
@@ -118,7 +121,7 @@ pub(super) fn format_age(since: Option<SimTime>, cx: &ViewContext<'_>) -> String
 }
 
 fn minutes_unit(cx: &ViewContext<'_>) -> &'static str {
-    ObjectWords::Minutes.text(cx.lang)
+    ObjectViewText::Minutes.text(cx.lang)
 }
 
 /// Formats parts per 100,000 as a localized percentage. Rounds down, so only the full amount shows as 100.

@@ -8,7 +8,7 @@ use crate::kernel::SimTime;
 use crate::narration::number_format;
 use crate::observe::{FactKind, ResponseCounts};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::{ChartWords as W, Situation};
+use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel as W};
 
 use super::metrics::{WORKLOAD_KINDS, workload_progress};
 use super::shared_helpers::display_key;
@@ -67,9 +67,9 @@ pub(super) fn build_chart(cx: &ViewContext<'_>) -> MetricsChart {
     let missing: i64 =
         workloads.iter().map(|(_, pods)| i64::from((pods.wanted - pods.ready).max(0))).sum();
     let key = match (workloads.is_empty(), missing) {
-        (true, _) => Situation::NoWorkloads,
-        (false, 0) => Situation::AllReady,
-        (false, _) => Situation::Missing,
+        (true, _) => ChartHeadline::NoWorkloads,
+        (false, 0) => ChartHeadline::AllReady,
+        (false, _) => ChartHeadline::Missing,
     };
     chart.head.says = key.fill(lang, &[("count", missing.to_string())]);
     if served + lost > 0 {

@@ -9,7 +9,7 @@ use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::observe::RequestPath;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::headlines::Arrival as W;
+use crate::texts::dashboard::views::headlines::TrafficHeadline as W;
 
 use super::client_request_diagram;
 use super::headline::new;

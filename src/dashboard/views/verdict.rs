@@ -6,9 +6,9 @@ use crate::dashboard::view_context::ViewContext;
 use crate::lab::{Assumption, RunReport, VerdictCause, VerdictStatus, unconditional_caveat};
 use crate::narration::{expectations, verdict};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Headline as Situation;
-use crate::texts::dashboard::views::headlines::Frame;
-use crate::texts::dashboard::views::verdict::{self as words, VerdictWords as W};
+use crate::texts::dashboard::views::cluster_picture::PictureHeadline as Situation;
+use crate::texts::dashboard::views::headlines::ViewHeadline;
+use crate::texts::dashboard::views::verdict::{self as words, VerdictViewText as W};
 
 use super::View;
 
@@ -21,8 +21,8 @@ fn headline(cx: &ViewContext<'_>) -> Headline {
         Some(report) => {
             W::Short.fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))])
         }
-        None if cx.asks => Frame::Asks.text(lang).to_owned(),
-        None => Frame::Running.text(lang).to_owned(),
+        None if cx.asks => ViewHeadline::AwaitingAnswers.text(lang).to_owned(),
+        None => ViewHeadline::Running.text(lang).to_owned(),
     };
     super::headline::new(summary, "")
 }

@@ -12,7 +12,7 @@ use crate::narration::number_format;
 use crate::narration::object_state;
 use crate::observe::{CausalChainEntry, Fact, FactId, FactKind, chain, explain_with_blocker};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::why::WhyWords;
+use crate::texts::dashboard::views::why::CauseViewText;
 use crate::wire::Note;
 
 use super::shared_helpers::{fact_summary, last_heartbeat, process_name};
@@ -37,12 +37,13 @@ pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
         }
         Target::Moment(_) | Target::Named(_) => (String::new(), Vec::new()),
     };
-    let prose = |key: WhyWords| Block::Prose(vec![Text::new(Role::Faint, key.text(cx.lang))]);
+    let prose = |key: CauseViewText| Block::Prose(vec![Text::new(Role::Faint, key.text(cx.lang))]);
     let blocks = match reasons.as_slice() {
-        [] => vec![prose(WhyWords::Nothing)],
+        [] => vec![prose(CauseViewText::Nothing)],
         _ => {
             let links = cause_links(cx, &reasons);
-            let note = if links.len() > 1 { WhyWords::HowToRead } else { WhyWords::Alone };
+            let note =
+                if links.len() > 1 { CauseViewText::HowToRead } else { CauseViewText::Alone };
             vec![Block::Chain(links), prose(note)]
         }
     };
@@ -101,7 +102,7 @@ pub fn side_panel_blocks(cx: &ViewContext<'_>, target: Option<&Target>) -> Vec<B
     let events = super::object_detail::recent_events(cx, EVENTS_MAX);
     if !events.is_empty() {
         // Without a target, the panel's title serves as the heading.
-        let title = Text::new(Role::Title, WhyWords::Recent.text(cx.lang));
+        let title = Text::new(Role::Title, CauseViewText::Recent.text(cx.lang));
         blocks.extend(target.map(|_| Block::Heading(title)));
         blocks.push(Block::Prose(events));
     }
@@ -115,7 +116,7 @@ const LINES_MAX: usize = 40;
 #[must_use]
 pub fn last_events(cx: &ViewContext<'_>) -> Option<Page> {
     let events = super::object_detail::recent_events(cx, LINES_MAX);
-    let title = Text::new(Role::Faint, WhyWords::Recent.text(cx.lang));
+    let title = Text::new(Role::Faint, CauseViewText::Recent.text(cx.lang));
     (!events.is_empty()).then(|| Page { title, blocks: vec![Block::Prose(events)] })
 }
 
@@ -130,7 +131,7 @@ pub fn recent_activity_page(cx: &ViewContext<'_>) -> Option<Page> {
         text: Text::plain(entry.text),
     };
     let links: Vec<ChainLink> = entries.map(link).collect();
-    let title = Text::new(Role::Faint, WhyWords::Happened.text(cx.lang));
+    let title = Text::new(Role::Faint, CauseViewText::Happened.text(cx.lang));
     (!links.is_empty()).then(|| Page { title, blocks: vec![Block::Chain(links)] })
 }
 
@@ -235,6 +236,6 @@ fn missed_heartbeats_link(cx: &ViewContext<'_>, reason: &CausalChainEntry) -> Op
         target: None,
         depth: reason.depth + 1,
         at: number_format::timestamp(cx.lang, last),
-        text: Text::new(Role::Warning, WhyWords::Silence.fill(cx.lang, &args)),
+        text: Text::new(Role::Warning, CauseViewText::Silence.fill(cx.lang, &args)),
     })
 }

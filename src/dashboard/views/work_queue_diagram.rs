@@ -9,8 +9,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::controllers::ControllerWords;
-use crate::texts::dashboard::views::flow_diagrams::Loop as W;
+use crate::texts::dashboard::views::controllers::ControllerViewText;
+use crate::texts::dashboard::views::flow_diagrams::ControllerFlowText as W;
 
 use super::shared_helpers::{format_age, status_line};
 
@@ -104,7 +104,7 @@ pub(super) fn build_diagram(cx: &ViewContext<'_>, controller: &ControllerSnapsho
         .map(|(at, _)| W::Later.fill(lang, &[("at", number_format::timestamp(lang, *at))]));
     let last = W::Last.text(lang);
     let last = match &queue.last {
-        None => FlowStage::new(last, StageOutcome::Skipped, ControllerWords::Never.text(lang)),
+        None => FlowStage::new(last, StageOutcome::Skipped, ControllerViewText::Never.text(lang)),
         Some((at, key, succeeded)) => {
             let (passing, label) = if *succeeded {
                 (StageOutcome::Passes, W::Done)

@@ -9,7 +9,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedMap;
 use crate::observe::{PodStateGroup, RequestTotals};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_map::MapWords;
+use crate::texts::dashboard::views::cluster_map::ClusterMapText;
 
 use super::resource_request_bars;
 use super::shared_helpers::{StateCounts, count_states, node_state};
@@ -19,7 +19,7 @@ pub(super) fn zone_group(
     zones: &OrderedMap<Str, Vec<&Node>>,
 ) -> MachineGroup {
     let machines = zones.iter().map(|(zone, nodes)| zone_box(cx, zone, nodes)).collect();
-    MachineGroup { title: Text::new(Role::Title, MapWords::Nodes.text(cx.lang)), machines }
+    MachineGroup { title: Text::new(Role::Title, ClusterMapText::Nodes.text(cx.lang)), machines }
 }
 
 /// Summarizes a zone's nodes, pods and resource requests.
@@ -37,13 +37,13 @@ fn zone_box(cx: &ViewContext<'_>, zone: &str, nodes: &[&Node]) -> MachineBox {
     }
     let notes = states.iter().map(|((role, status), count)| {
         let args = [("count", count.to_string()), ("state", (*status).to_owned())];
-        Text::state(*role, MapWords::NodesIn.fill(cx.lang, &args), cx.ascii)
+        Text::state(*role, ClusterMapText::NodesIn.fill(cx.lang, &args), cx.ascii)
     });
-    let name = if zone.is_empty() { MapWords::Nodes.text(cx.lang) } else { zone };
+    let name = if zone.is_empty() { ClusterMapText::Nodes.text(cx.lang) } else { zone };
     let args = [("zone", name.to_owned()), ("count", nodes.len().to_string())];
     MachineBox {
         target: Some(Target::Named(format!("zone/{zone}"))),
-        title: Text::new(Role::Strong, MapWords::NodeCount.fill(cx.lang, &args)),
+        title: Text::new(Role::Strong, ClusterMapText::NodeCount.fill(cx.lang, &args)),
         notes: notes.collect(),
         bars: resource_request_bars::resource_bars(nodes, requested, cx.lang),
         cells: pod_state_cells(&pods),

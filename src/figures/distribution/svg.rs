@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::texts::sweep_plots::Plots;
+use crate::texts::sweep_plots::SweepPlotText;
 use crate::texts::{Key as _, Lang};
 
 use super::axis::Axis;
@@ -35,7 +35,7 @@ pub fn render_svg(title: &str, charts: &[DistributionChart], narrow: bool, lang:
     let mut canvas = SvgCanvas::new(RenderOptions { lang, narrow, reserved_height: 0 }, Vec::new());
     let page = canvas.page.inset(10);
     let mut y = canvas.wrapped_text("s", (page.x, 24), page.w * 7 / 8, title);
-    let mut sentences = vec![Plots::HowToRead.text(lang).to_owned()];
+    let mut sentences = vec![SweepPlotText::HowToRead.text(lang).to_owned()];
     for chart in charts {
         y = draw_panel(&mut canvas, chart, page.row(y + 10, 0), &mut sentences);
     }
@@ -102,7 +102,7 @@ fn draw_panel(
     let mut y = canvas.wrapped_text("", (page.x, page.y), page.w, &heading);
     sentences.push(format!("{heading}."));
     if let Some(axis) = &axis {
-        canvas.text("q", (page.x, y), page.w, Plots::Share.text(lang));
+        canvas.text("q", (page.x, y), page.w, SweepPlotText::Share.text(lang));
         let rect = Rect::new(page.x + 44, y + 16, page.w - 68, PLOT_HEIGHT);
         draw_grid(canvas, chart, axis, rect);
         chart.references.iter().for_each(|reference| draw_reference(canvas, reference, axis, rect));
@@ -173,7 +173,7 @@ fn draw_grid(canvas: &mut SvgCanvas, chart: &DistributionChart, axis: &Axis, rec
     for percent in [0, 25, 50, 75, 90, 100] {
         let y = y_for_fraction(rect, f64::from(percent) / 100.0);
         canvas.line(if percent == 0 { "rule" } else { "grid" }, (rect.x, y), (rect.right(), y));
-        let label = Plots::Percent.fill(canvas.lang, &[("percent", percent.to_string())]);
+        let label = SweepPlotText::Percent.fill(canvas.lang, &[("percent", percent.to_string())]);
         canvas.text("e q", (rect.x - 6, y + 4), 44, &label);
     }
 }

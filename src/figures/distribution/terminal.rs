@@ -3,7 +3,7 @@
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::texts::escaping::escape_unprintable;
-use crate::texts::sweep_plots::Plots;
+use crate::texts::sweep_plots::SweepPlotText;
 use crate::texts::{Key as _, Lang};
 
 use super::axis::Axis;
@@ -108,7 +108,7 @@ pub fn render_terminal(
     };
     let mut lines = wrap_text(&chart.heading(axis.as_ref(), lang), width);
     if let Some(drawing) = &drawing {
-        lines.extend(wrap_text(Plots::Share.text(lang), width));
+        lines.extend(wrap_text(SweepPlotText::Share.text(lang), width));
         lines.extend(drawing.cumulative_lines(&curves, &signs));
         lines.extend(drawing.axis_lines());
     }
@@ -162,7 +162,7 @@ impl TextPlot<'_> {
         let line = |(number, row): (usize, &CellRow)| match number {
             0 | 5 | 9 | 10 => {
                 let percent = [("percent", (number * 10).to_string())];
-                row.line(&Plots::Percent.fill(self.lang, &percent), labelled)
+                row.line(&SweepPlotText::Percent.fill(self.lang, &percent), labelled)
             }
             _ => row.line("", edge),
         };

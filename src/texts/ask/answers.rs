@@ -1,10 +1,10 @@
 //! The sentences of the answers of `prova ask`.
 
 crate::texts! {
-    /// What follows "Yes" or "No".
-    pub enum Summing {
+    /// The summary that follows "Yes" or "No".
+    pub enum AnswerSummaryText {
         AllServe { tr: "Her iş yükünün hep hazır bir podu kalıyor.", en: "Every workload keeps a ready pod." },
-        StayShort {
+        StayUnderReplicated {
             tr: "{count} iş yükü eksik kopyayla çalışıyor: {names}.",
             en: "{count} workload(s) (stays|stay) short of replicas: {names}.",
         },
@@ -22,19 +22,19 @@ crate::texts! {
             tr: "Boşaltma {time} sürüyor; hiçbir bütçe engel olmuyor.",
             en: "It takes {time}, and no budget blocks it.",
         },
-        ButLacking {
+        ReplicasMissing {
             tr: "Ancak sonunda kopyalar eksik kalıyor: {names}.",
             en: "But replicas are missing at the end: {names}.",
         },
-        OnTheWay {
+        TemporarilyDown {
             tr: "Bu sırada {count} iş yükü bir süre duruyor: {names}.",
             en: "Meanwhile, {count} workload(s) (is|are) down for a while: {names}.",
         },
-        CanGo {
+        Removable {
             tr: "{all} düğümden {count} tanesi birlikte çıkarılabilir: {names}.",
             en: "{count} of {all} nodes can go together: {names}.",
         },
-        NoneCanGo {
+        NoneRemovable {
             tr: "Bütün düğümler gerekli; en uygun aday {node}.",
             en: "Every node is needed; the best candidate is {node}.",
         },
@@ -62,7 +62,7 @@ crate::texts! {
             tr: "Pod sayısı artıyor ({before} → {ready}) ve {time} sonra yetiyor. O zamana kadar pod başına yük en çok %{load} (hedef: %100).",
             en: "It grows from {before} to {ready} pods, and has enough after {time}. Until then the pods are at up to {load}% of their target.",
         },
-        OthersSuffer { tr: "Ancak başka iş yükleri yerinden oluyor.", en: "But other workloads are displaced." },
+        OthersDisplaced { tr: "Ancak başka iş yükleri yerinden oluyor.", en: "But other workloads are displaced." },
         Placed { tr: "Bütün podlar yerleşiyor ve hazır oluyor.", en: "All pods are scheduled and start." },
         NoWorkloads {
             tr: "Nesneler kabul ediliyor; benzetilen hiçbir pod oluşturmuyorlar.",
@@ -79,8 +79,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What breaks, and why.
-    pub enum Finding {
+    /// Descriptions of failures and their causes.
+    pub enum ProblemText {
         NoReadyPod { tr: "hazır podsuz kalıyor", en: "has no ready pod" },
         OnlyPod {
             tr: "hazır olan tek podu {nodes} üzerinde",
@@ -123,11 +123,11 @@ crate::texts! {
             en: "its spread rule on {key} is DoNotSchedule, and the lost nodes still count",
         },
         Refused { tr: "yeni podları reddediliyor ({why})", en: "its new pods are refused ({why})" },
-        Bare {
+        NoController {
             tr: "denetleyicisi olmayan bir podu kimse yeniden oluşturmaz",
             en: "nothing recreates a pod that has no controller",
         },
-        Operated {
+        UnsimulatedController {
             tr: "podlarını yenileyen denetleyici benzetilmiyor",
             en: "the controller that replaces its pods is not simulated",
         },
@@ -146,12 +146,12 @@ crate::texts! {
             tr: "üzerinde podlar var, ama kendisi dökümde yok; kapalı sayılır",
             en: "has pods, but is not in the dump; taken to be off",
         },
-        NodeClosed {
+        NodeUnschedulable {
             tr: "yeni pod almıyor (cordon ya da kaynak baskısı)",
             en: "takes no new pods (cordoned, or under pressure)",
         },
-        UnwellInDump { tr: "Bu düğüm dökümde sağlıklı değildi", en: "This node was not healthy in the dump" },
-        BudgetClosed { tr: "hiçbir kesintiye izin vermiyor", en: "allows no disruption" },
+        UnhealthyInDump { tr: "Bu düğüm dökümde sağlıklı değildi", en: "This node was not healthy in the dump" },
+        BudgetExhausted { tr: "hiçbir kesintiye izin vermiyor", en: "allows no disruption" },
         BudgetRefuses {
             tr: "boşaltılamıyor: {budget} bütçesi tahliyeyi hep reddediyor",
             en: "cannot be drained: budget {budget} refuses the eviction for ever",
@@ -195,7 +195,7 @@ crate::texts! {
             en: "requests fail even before the rollout, which is not to blame for that",
         },
         NoScaler { tr: "onu ölçekleyen bir HorizontalPodAutoscaler yok", en: "no HorizontalPodAutoscaler scales it" },
-        BlindScaler {
+        ScalerLacksMetrics {
             tr: "{scaler} ölçekleyicisi yükü göremiyor ({why})",
             en: "autoscaler {scaler} cannot see the load ({why})",
         },
@@ -207,7 +207,7 @@ crate::texts! {
             tr: "{scaler} ölçekleyicisinin maxReplicas değeri {count}",
             en: "autoscaler {scaler} has maxReplicas {count}",
         },
-        ScalerRests {
+        ScalerIdle {
             tr: "{scaler} ölçekleyicisi daha fazla pod istemiyor; CPU sınırına ve `behavior.scaleUp` alanına bakın",
             en: "autoscaler {scaler} asks for no more pods; see the CPU limit and `behavior.scaleUp`",
         },
@@ -236,7 +236,7 @@ crate::texts! {
 
 crate::texts! {
     /// Notes of an answer, and of the expectations of its scenario.
-    pub enum Noting {
+    pub enum AnswerNoteText {
         KeepsServing { tr: "{object} hep hazır bir poda sahip", en: "{object} keeps a ready pod" },
         ServesElsewhere {
             tr: "{object} için {place} dışında da hazır bir pod var",
@@ -267,7 +267,7 @@ crate::texts! {
             en: "Pods on other nodes keep running, but none is replaced, and the dead pods go on getting requests.",
         },
         JobsHit { tr: "Yarıda kalan işler: {names}.", en: "Jobs that are interrupted: {names}." },
-        MoreDoomed {
+        MoreCriticalNodes {
             tr: "Oynanmayan şu düğümler de bir iş yükünün bütün hazır podlarını taşıyor: {names}.",
             en: "These nodes were not simulated, but also hold all ready pods of a workload: {names}.",
         },
@@ -316,7 +316,7 @@ crate::texts! {
 
 crate::texts! {
     /// The changes that may help.
-    pub enum Changing {
+    pub enum RemedyText {
         Nodes { tr: "{count} düğüm ekleyin (örnek: {likes})", en: "add {count} node(s) like {likes}" },
         LikeInZone { tr: "{node}, ama {zone} bölgesinde", en: "{node}, but in zone {zone}" },
         Replicas { tr: "{object} için kopya sayısını {count} yapın", en: "scale {object} to {count} replicas" },

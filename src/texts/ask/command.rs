@@ -2,7 +2,7 @@
 
 crate::texts! {
     /// The help and the errors.
-    pub enum Command {
+    pub enum AskCommandText {
         About {
             tr: "kümenizin dökümüne hazır sorular sorar; yanıtı, nedenini ve çaresini söyler",
             en: "Ask predefined questions about a dump of your cluster: the answer, its cause and a fix",
@@ -88,7 +88,7 @@ crate::texts! {
             tr: "geçersiz kat `{word}`; 1'den büyük, en çok 100 olan bir sayı yazın: 3 ya da 2.5",
             en: "invalid factor `{word}`; write a number above 1 and up to 100, such as 3 or 2.5",
         },
-        CutOff {
+        Truncated {
             tr: "{file}:{line}: döküm burada kesilmiş; sonundaki `kind: List` satırı yok. Dökümü yeniden alın: prova ask --how",
             en: "{file}:{line}: the dump is cut off here; its closing line `kind: List` is missing. Take it again: prova ask --how",
         },
@@ -104,7 +104,7 @@ crate::texts! {
             tr: "--keep girdileri kopyalamaz, çünkü içlerinde parola olabilir; dökümü ve manifestleri önce dosyaya kaydedin",
             en: "--keep copies no input, since it may hold passwords; save the dump and the manifests to files first",
         },
-        NotOurs {
+        ForeignFile {
             tr: "`{file}` dosyasını `prova ask` yazmadığı için üstüne yazılmaz; --keep için başka bir klasör verin",
             en: "`{file}` was not written by `prova ask` and is not overwritten; give --keep another folder",
         },
@@ -145,7 +145,7 @@ crate::texts! {
 
 crate::texts! {
     /// The questions.
-    pub enum Asking {
+    pub enum AskQuestionText {
         LoseNode {
             tr: "bir düğüm giderse hangi iş yükleri ne kadar süre durur?",
             en: "Which workloads go down when a node is lost, and for how long?",
@@ -206,19 +206,19 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The frame of a report.
-    pub enum Labelling {
+    /// The headings and labels of a report.
+    pub enum AskReportLabel {
         Cluster { tr: "{file}: {nodes} düğüm, {pods} pod", en: "{file}: {nodes} node(s), {pods} pod(s)" },
         Yes { tr: "Evet.", en: "Yes." },
         No { tr: "Hayır.", en: "No." },
-        Open { tr: "Belirsiz. Benzetimde:", en: "Inconclusive. As simulated:" },
+        Inconclusive { tr: "Belirsiz. Benzetimde:", en: "Inconclusive. As simulated:" },
         FirstBreak { tr: "ilk bozulan", en: "first break" },
         AtOnce { tr: "hemen", en: "at once" },
         After { tr: "{time} sonra", en: "after {time}" },
         Cause { tr: "nedeni", en: "cause" },
         Change { tr: "çare", en: "what helps" },
         NotSimulated { tr: "benzetilmeyen", en: "not simulated" },
-        Chance { tr: "şans payı", en: "seeds" },
+        Randomness { tr: "şans payı", en: "seeds" },
         Note { tr: "not", en: "note" },
         Workload { tr: "iş yükü", en: "workload" },
         WhatHappens { tr: "ne olur", en: "what happens" },
@@ -240,8 +240,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What an answer takes for granted.
-    pub enum Assuming {
+    /// The assumptions listed with an answer.
+    pub enum AssumptionText {
         Judged {
             tr: "Bir iş yükü, tek bir podu hazır olduğu sürece hizmet veriyor sayılır; çoğunluk (quorum) gereksinimleri ve iş yükleri arasındaki çağrılar bilinmez. Job'lar ve Service'i olmayan düğüm ajanları değerlendirilmez.",
             en: "A workload serves as long as one pod is ready; quorums and calls between workloads are unknown. Jobs, and node agents without a Service, are not judged.",
@@ -343,7 +343,7 @@ crate::texts! {
             tr: "Aşırı yüklenen podlar çökmez, hazır kalır.",
             en: "Overloaded pods stay ready and do not crash.",
         },
-        StandIns {
+        Placeholders {
             tr: "Manifestlerin gerek duyduğu, dökümde olmayan şu nesneler var sayılır: {names}.",
             en: "What the manifests need and the dump leaves out exists: {names}.",
         },

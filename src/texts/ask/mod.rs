@@ -3,8 +3,8 @@
 mod answers;
 mod command;
 
-pub use answers::{Changing, Finding, Noting, Summing};
-pub use command::{Asking, Assuming, Command, Labelling};
+pub use answers::{AnswerNoteText, AnswerSummaryText, ProblemText, RemedyText};
+pub use command::{AskCommandText, AskQuestionText, AskReportLabel, AssumptionText};
 
 #[cfg(test)]
 mod tests {
@@ -13,13 +13,13 @@ mod tests {
 
     #[test]
     fn both_languages_are_complete() {
-        assert_complete::<Asking>();
-        assert_complete::<Assuming>();
-        assert_complete::<Changing>();
-        assert_complete::<Command>();
-        assert_complete::<Finding>();
-        assert_complete::<Labelling>();
-        assert_complete::<Noting>();
-        assert_complete::<Summing>();
+        assert_complete::<AskQuestionText>();
+        assert_complete::<AssumptionText>();
+        assert_complete::<RemedyText>();
+        assert_complete::<AskCommandText>();
+        assert_complete::<ProblemText>();
+        assert_complete::<AskReportLabel>();
+        assert_complete::<AnswerNoteText>();
+        assert_complete::<AnswerSummaryText>();
     }
 }

@@ -71,67 +71,65 @@ commands! {
     QUIT { "çık" "Prova'dan çıkar", "quit" "Quits Prova" },
 }
 
-/// On the bar.
+/// The key bar label for playing.
 pub const PLAY_BAR: LocalizedText = pair("oynat", "play");
-/// On the bar, while it plays.
+/// The key bar label for pausing.
 pub const PAUSE_BAR: LocalizedText = pair("durdur", "pause");
-/// On the bar.
+/// The key bar label for stepping.
 pub const STEP_BAR: LocalizedText = pair("adım", "step");
-/// On the bar.
+/// The key bar label for jumping between events.
 pub const FACT_BAR: LocalizedText = pair("olay", "event");
-/// On the bar.
+/// The key bar label for seeking.
 pub const GOTO_BAR: LocalizedText = pair("git", "go");
-/// On the bar.
+/// The key bar label for showing causes.
 pub const WHY_BAR: LocalizedText = pair("neden?", "why?");
-/// On the bar.
+/// The key bar label for forking.
 pub const FORK_BAR: LocalizedText = pair("çatalla", "fork");
-/// On the bar.
+/// The key bar label for comparing.
 pub const COMPARE_BAR: LocalizedText = pair("fark", "compare");
-/// On the bar.
+/// The key bar label for the action menu.
 pub const MENU_BAR: LocalizedText = pair("eylemler", "actions");
-/// On the bar.
+/// The key bar label for switching panels.
 pub const PANEL_BAR: LocalizedText = pair("bölme", "panel");
-/// On the bar, for the panel to which Tab leads.
+/// The key bar label for switching to the view panel.
 pub const VIEW_PANEL_BAR: LocalizedText = pair("görünüm", "view");
-/// On the bar, for the panel to which Tab leads.
+/// The key bar label for switching to the lesson panel.
 pub const LESSON_PANEL_BAR: LocalizedText = pair("ders", "lesson");
-/// On the bar, for the panel to which Tab leads.
+/// The key bar label for switching to the task panel.
 pub const TASK_PANEL_BAR: LocalizedText = pair("görev", "task");
-/// On the bar.
+/// The key bar label for list mode.
 pub const LIST_BAR: LocalizedText = pair("liste", "list");
-/// The next layer of the map.
 pub const LAYER_BAR: LocalizedText = pair("katman", "layer");
-/// On the bar.
+/// The key bar label for opening the selection.
 pub const IN_BAR: LocalizedText = pair("aç", "open");
-/// On the bar.
+/// The key bar label for closing.
 pub const OUT_BAR: LocalizedText = pair("kapat", "close");
-/// On the bar.
+/// The key bar label for filtering.
 pub const FILTER_BAR: LocalizedText = pair("süzgeç", "filter");
-/// On the bar.
+/// The key bar label for the bookmark list.
 pub const MARKS_BAR: LocalizedText = pair("yer imleri", "bookmarks");
-/// On the bar.
+/// The key bar label for the command palette.
 pub const PALETTE_BAR: LocalizedText = pair("komutlar", "commands");
-/// On the bar.
 pub const KUBECTL_BAR: LocalizedText = pair("kubectl", "kubectl");
-/// On the bar.
+/// The key bar label for hints.
 pub const HINT_BAR: LocalizedText = pair("ipucu", "hint");
-/// On the bar.
+/// The key bar label for the exercise list.
 pub const EXERCISES_BAR: LocalizedText = pair("alıştırmalar", "exercises");
-/// On the bar of an exercise.
+/// The key bar label for editing an exercise.
 pub const EDIT_BAR: LocalizedText = pair("düzenle", "edit");
-/// On the bar of an exercise with questions.
+/// The key bar label for answering a question.
 pub const ANSWER_BAR: LocalizedText = pair("yanıtla", "answer");
-/// On the bar before an audience.
+/// The key bar label for leaving projector mode.
 pub const PROJECTOR_BAR: LocalizedText = pair("bitir", "end");
-/// On the bar of an exercise that was just solved.
+/// The key bar label for the next exercise.
 pub const NEXT_BAR: LocalizedText = pair("sıradaki", "next");
-/// On the bar of an exercise that is done.
+/// The key bar label for showing the solution.
 pub const SOLUTION_BAR: LocalizedText = pair("çözüm", "solution");
-/// On the bar of an exercise.
+/// The key bar label for restarting an exercise.
 pub const AGAIN_BAR: LocalizedText = pair("baştan", "again");
-/// On the bar of an exercise.
+/// The key bar label for jumping to a violation.
 pub const VIOLATION_BAR: LocalizedText = pair("o ana git", "go there");
-/// On the bar.
+/// The key bar label for quitting.
 pub const QUIT_BAR: LocalizedText = pair("çık", "quit");
-/// The last slot of a bar that has no room for all.
+/// The key bar label for the commands that do not fit.
 pub const MORE_BAR: LocalizedText = pair("diğer", "more");

@@ -1,8 +1,11 @@
 //! Texts of the dashboard's exercise panel.
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_exercise_panel::*;
+
 crate::texts! {
     /// The task panel, its questions and notices.
-    pub enum Task {
+    pub enum ExercisePanelText {
         Name { tr: "Görev", en: "Task" },
         Head { tr: "{id} · {title}", en: "{id} · {title}" },
         File { tr: "dosyanız: {file} — {key_edit} ile düzenleyin ya da kendi düzenleyicinizde açın; her kayıtta denetlenir", en: "your file: {file} — edit it with {key_edit} or open it in your own editor; every save is graded" },
@@ -111,6 +114,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn every_text_has_both_languages() {
-        crate::texts::assert_complete::<super::Task>();
+        crate::texts::assert_complete::<super::ExercisePanelText>();
     }
 }

@@ -1,8 +1,11 @@
 //! General texts of the dashboard: prompts, notices, hints and the list of lessons.
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_general::*;
+
 crate::texts! {
-    /// The dashboard's own sentences.
-    pub enum Say {
+    /// General dashboard messages.
+    pub enum DashboardText {
         UnknownKey { tr: "Bu tuşun bir görevi yok; {key_help} bütün tuşları gösterir.", en: "This key does nothing; {key_help} shows all keys." },
         ProjectorOn { tr: "Sunum: ← → olaydan olaya, ↑ neden, ↓ geri, boşluk oynatır.", en: "Projector: ← → from event to event, ↑ why, ↓ back, space plays." },
         ProjectorOff { tr: "Sunum bitti.", en: "The projector is off." },
@@ -218,7 +221,7 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn both_languages_are_there() {
-        crate::texts::assert_complete::<super::Say>();
+    fn both_languages_are_complete() {
+        crate::texts::assert_complete::<super::DashboardText>();
     }
 }

@@ -1,9 +1,9 @@
 //! Texts of the guided path through the course, and of the course overview.
 
 crate::texts! {
-    /// What the guided path says around a chapter's own text.
+    /// Labels and instructions shown around a chapter's text.
     #[non_exhaustive]
-    pub enum Path {
+    pub enum GuidedPathText {
         Chapter { tr: "Bölüm {number}", en: "Chapter {number}" },
         PartRead { tr: "oku", en: "read" },
         PartPredict { tr: "tahmin", en: "predict" },
@@ -14,10 +14,10 @@ crate::texts! {
         PartExercise { tr: "alıştırma", en: "exercise" },
         PartQuiz { tr: "sınama", en: "quiz" },
         PartSummary { tr: "özet", en: "summary" },
-        Where { tr: "{title}; adım {count}: {part}", en: "{title}; step {count}: {part}" },
+        Position { tr: "{title}; adım {count}: {part}", en: "{title}; step {count}: {part}" },
         PageOf { tr: "sayfa {page}/{pages}", en: "page {page}/{pages}" },
 
-        BarOn { tr: "devam", en: "continue" },
+        BarContinue { tr: "devam", en: "continue" },
         BarBack { tr: "geri", en: "back" },
         BarChoose { tr: "seç", en: "choose" },
         BarMark { tr: "işaretle", en: "mark" },
@@ -45,7 +45,7 @@ crate::texts! {
             tr: "Bu bölümün çevirisi yok; Türkçe aslı gösteriliyor.",
             en: "This chapter has no English translation; it is shown in Turkish.",
         },
-        EnterLeadsOn {
+        EnterContinues {
             tr: "Bu tuş burada bir şey yapmaz. Enter ilerletir, Backspace geri götürür.",
             en: "That key does nothing here. Enter continues, Backspace goes back.",
         },
@@ -89,8 +89,8 @@ crate::texts! {
             en: "Enter runs the suggested command. You can also type your own.",
         },
         Slept { tr: "(sanal saatte {span} geçti)", en: "({span} of virtual time passed)" },
-        SleepHow { tr: "sleep bir süre ister: sleep 10", en: "sleep takes a duration: sleep 10" },
-        CatHow { tr: "Bu bölümün dosyaları: {names}", en: "This chapter's files: {names}" },
+        SleepUsage { tr: "sleep bir süre ister: sleep 10", en: "sleep takes a duration: sleep 10" },
+        CatUsage { tr: "Bu bölümün dosyaları: {names}", en: "This chapter's files: {names}" },
         PromptDone { tr: "Enter: derse devam", en: "Enter: continue the lesson" },
         PromptClosed { tr: "Komutlarınızın ardından küme böyle görünüyor.", en: "This is the cluster after your commands." },
 
@@ -107,7 +107,7 @@ crate::texts! {
         },
         Begin { tr: "Alıştırmayı aç", en: "Open the exercise" },
         Later { tr: "Şimdilik atla", en: "Skip it for now" },
-        GoOn { tr: "Derse devam et", en: "Continue the lesson" },
+        Continue { tr: "Derse devam et", en: "Continue the lesson" },
         KeepWorking { tr: "Çözmeyi sürdür", en: "Keep working on it" },
         Stuck { tr: "Alıştırma henüz çözülmedi", en: "The exercise is not solved yet" },
 
@@ -140,7 +140,7 @@ crate::texts! {
         ColumnIncidents { tr: "Vaka", en: "Incident" },
         ColumnQuiz { tr: "Sınama", en: "Quiz" },
         Read { tr: "bitti", en: "done" },
-        Begun { tr: "yarım", en: "begun" },
+        Started { tr: "yarım", en: "begun" },
         Overview {
             tr: "Enter, seçili bölümü kaldığınız yerden açar. Senaryolar listenin altındadır.",
             en: "Enter opens the chosen chapter where you stopped. The scenarios follow below.",

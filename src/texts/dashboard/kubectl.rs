@@ -1,9 +1,9 @@
 //! Texts of the dashboard's kubectl prompt and of its server.
 
 crate::texts! {
-    /// What the dashboard says around kubectl's own output.
+    /// Labels and status messages shown around kubectl's output.
     #[non_exhaustive]
-    pub enum Kubectl {
+    pub enum KubectlPromptText {
         Title { tr: "kubectl · {at} · {state}", en: "kubectl · {at} · {state}" },
         Welcome {
             tr: "Komutlar, bulunduğunuz andaki kümede çalışır. Deneyin: get pods -o wide",
@@ -41,7 +41,7 @@ crate::texts! {
         BarHistory { tr: "geçmiş", en: "history" },
         BarScroll { tr: "kaydır", en: "scroll" },
         BarStop { tr: "sonlandır", en: "stop" },
-        Spoken {
+        ScreenReaderHint {
             tr: "Bir kubectl komutu yazın; boş satır istemi kapatır.",
             en: "Type a kubectl command; an empty line closes the prompt.",
         },
@@ -58,7 +58,7 @@ crate::texts! {
             en: "On the right: the same in kubectl, or the scenario step if kubectl cannot.",
         },
         ServeTitle { tr: "Küme sunuluyor", en: "Serving the cluster" },
-        ServeHow {
+        ServeUsage {
             tr: "Bu klasörde şu da yeterli:\nkubectl --kubeconfig {shell_file} get nodes\n\nİstemciler, bulunduğunuz anı ve dalı görür.\n{key_play} saati oynatır ya da durdurur; “{key_stop_serving}” sunucuyu kapatır.",
             en: "In this folder, this is enough too:\nkubectl --kubeconfig {shell_file} get nodes\n\nClients see the current moment and branch.\n{key_play} plays or pauses the clock; “{key_stop_serving}” closes the server.",
         },
@@ -67,7 +67,7 @@ crate::texts! {
         NotServing { tr: "Küme sunulmuyor; “{key_serve}” başlatır.", en: "Nothing is being served; “{key_serve}” starts the server." },
         CannotListen { tr: "sunucu başlatılamadı: {reason}", en: "cannot start the server: {reason}" },
         ClientsBranch { tr: "API istemcileri", en: "API clients" },
-        ClientDid { tr: "istemci: {what}", en: "client: {what}" },
+        ClientAction { tr: "istemci: {what}", en: "client: {what}" },
     }
 }
 
@@ -75,6 +75,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn both_languages_are_complete() {
-        crate::texts::assert_complete::<super::Kubectl>();
+        crate::texts::assert_complete::<super::KubectlPromptText>();
     }
 }

@@ -12,16 +12,29 @@ pub mod views;
 #[doc(hidden)]
 pub use crate::aliases::texts_dashboard::*;
 
-// The former places of the texts of the views.
+// The old module paths of the view texts.
 #[doc(hidden)]
 pub mod views_a {
-    pub use super::views::{cluster_map::MapWords, events::LogWords, fact_fields::FieldWords};
+    #[doc(hidden)]
+    pub use self::{
+        CauseViewText as WhyWords, ClusterMapText as MapWords, EventLogText as LogWords,
+        FactFieldLabel as FieldWords, MetricsViewText as FigureWords, NetworkViewText as NetWords,
+        ObjectViewText as ObjectWords,
+    };
     pub use super::views::{
-        metrics::FigureWords, net::NetWords, objects::ObjectWords, why::WhyWords,
+        cluster_map::ClusterMapText, events::EventLogText, fact_fields::FactFieldLabel,
+    };
+    pub use super::views::{
+        metrics::MetricsViewText, net::NetworkViewText, objects::ObjectViewText, why::CauseViewText,
     };
 }
 #[doc(hidden)]
 pub mod views_b {
-    pub use super::views::{api_requests::RequestWords, scheduler::SchedulerWords};
-    pub use super::views::{messages::MessageWords, raft::RaftWords};
+    #[doc(hidden)]
+    pub use self::{
+        MessageViewText as MessageWords, RaftViewText as RaftWords,
+        RequestViewText as RequestWords, SchedulerViewText as SchedulerWords,
+    };
+    pub use super::views::{api_requests::RequestViewText, scheduler::SchedulerViewText};
+    pub use super::views::{messages::MessageViewText, raft::RaftViewText};
 }

@@ -1,8 +1,11 @@
 //! Screen reader sentences for what a page conveys visually.
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_screen_reader::*;
+
 crate::texts! {
-    /// What a form says.
-    pub enum Speech {
+    /// Text alternatives for visual elements.
+    pub enum ScreenReaderText {
         Sent { tr: "{at}: {from} → {to}, {label} ({took})", en: "{at}: {from} → {to}, {label} ({took})" },
         Local { tr: "{at}: {from}: {label}", en: "{at}: {from}: {label}" },
         Lost {
@@ -24,7 +27,7 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn both_languages_are_there() {
-        crate::texts::assert_complete::<super::Speech>();
+    fn both_languages_are_complete() {
+        crate::texts::assert_complete::<super::ScreenReaderText>();
     }
 }

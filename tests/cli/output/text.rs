@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use prova::course::embedded_assets;
 use prova::texts::escaping::{escape_unprintable, shell_quote, unescape_printable_json};
-use prova::texts::output_files::Output;
+use prova::texts::output_files::OutputFileText;
 use serde_json::{Value, json};
 
 use super::{ends, err, names, out, place, put, read, shell};
@@ -42,7 +42,7 @@ fn nasty_place(name: &str) -> PathBuf {
 
 #[test]
 fn messages_about_output_exist_in_both_languages() {
-    prova::texts::assert_complete::<Output>();
+    prova::texts::assert_complete::<OutputFileText>();
 }
 
 #[test]

@@ -10,9 +10,9 @@ use crate::cli::clap_command_tree::{
 use crate::cli::shared_options::{integer, is_set, text, texts};
 use crate::kernel::Span;
 use crate::scenario::did_you_mean::nearest;
-use crate::texts::ask::Command;
-use crate::texts::cli::{Help, Talk};
-use crate::texts::minor_commands::Commands;
+use crate::texts::ask::AskCommandText;
+use crate::texts::cli::{CliMessage, HelpText};
+use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::{Key as _, Lang};
 
 /// More threads for each core would only cost memory.
@@ -72,40 +72,54 @@ pub(super) fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::C
         |spec: &QuestionSpec| format!("\n  {:<19}{}", usage(spec, lang), spec.about.text(lang));
     let questions: String = QUESTIONS.iter().map(line).collect();
     let junit = Arg::new("junit").long("junit").value_name(value_name(lang, "DOSYA"));
-    let dump = positional(lang, "dump", localized(lang, "DÖKÜM", "DUMP"), Command::Dump);
-    let arguments =
-        positional(lang, "arguments", localized(lang, "ARGÜMAN", "ARGUMENT"), Command::Arguments);
-    subcommand(lang, names, Command::About, localized(lang, "DÖKÜM [SORU]", "DUMP [QUESTION]"))
-        .after_help(format!("{}{questions}", Command::Questions.text(lang)))
-        .arg(dump.required_unless_present("how"))
-        .arg(positional(lang, "question", localized(lang, "SORU", "QUESTION"), Command::Question))
-        .arg(arguments.num_args(1..))
-        .arg(flag(lang, "how", Some("nasil"), Command::How))
-        .arg(
-            option(
-                lang,
-                ("selector", "secici"),
-                localized(lang, "ETİKETLER", "LABELS"),
-                Command::Selector,
-            )
-            .short('l'),
+    let dump = positional(lang, "dump", localized(lang, "DÖKÜM", "DUMP"), AskCommandText::Dump);
+    let arguments = positional(
+        lang,
+        "arguments",
+        localized(lang, "ARGÜMAN", "ARGUMENT"),
+        AskCommandText::Arguments,
+    );
+    subcommand(
+        lang,
+        names,
+        AskCommandText::About,
+        localized(lang, "DÖKÜM [SORU]", "DUMP [QUESTION]"),
+    )
+    .after_help(format!("{}{questions}", AskCommandText::Questions.text(lang)))
+    .arg(dump.required_unless_present("how"))
+    .arg(positional(
+        lang,
+        "question",
+        localized(lang, "SORU", "QUESTION"),
+        AskCommandText::Question,
+    ))
+    .arg(arguments.num_args(1..))
+    .arg(flag(lang, "how", Some("nasil"), AskCommandText::How))
+    .arg(
+        option(
+            lang,
+            ("selector", "secici"),
+            localized(lang, "ETİKETLER", "LABELS"),
+            AskCommandText::Selector,
         )
-        .arg(flag(lang, "in-place", Some("yerinde"), Command::InPlace))
-        .arg(flag(lang, "force", Some("zorla"), Command::Force))
-        .arg(option(lang, ("node-time", "dugum-suresi"), "5m", Command::NodeTime))
-        .arg(option(lang, ("start-time", "acilis-suresi"), "30s", Command::StartTime))
-        .arg(number(lang, ("autoscale", "olcekle"), Command::Autoscale))
-        .arg(number(lang, ("rate", "istek-hizi"), Command::Rate))
-        .arg(number(lang, ("load", "yuk"), Command::Load))
-        .arg(number(lang, ("seeds", "tohumlar"), Command::Seeds))
-        .arg(number(lang, ("classes", "siniflar"), Command::Classes))
-        .arg(repeatable(lang, ("ignore", "yok-say"), "AD", Command::Ignore))
-        .arg(repeatable(lang, ("set", "ayar"), "AD=DEĞER", Help::Set).allow_hyphen_values(true))
-        .arg(option(lang, ("keep", "sakla"), "KLASÖR", Command::Keep))
-        .arg(number(lang, ("threads", "iplik"), Help::Threads))
-        .arg(flag(lang, "markdown", None, Command::Markdown).conflicts_with("json"))
-        .arg(flag(lang, "json", None, Help::Json))
-        .arg(junit.help(Commands::Junit.text(lang)))
+        .short('l'),
+    )
+    .arg(flag(lang, "in-place", Some("yerinde"), AskCommandText::InPlace))
+    .arg(flag(lang, "force", Some("zorla"), AskCommandText::Force))
+    .arg(option(lang, ("node-time", "dugum-suresi"), "5m", AskCommandText::NodeTime))
+    .arg(option(lang, ("start-time", "acilis-suresi"), "30s", AskCommandText::StartTime))
+    .arg(number(lang, ("autoscale", "olcekle"), AskCommandText::Autoscale))
+    .arg(number(lang, ("rate", "istek-hizi"), AskCommandText::Rate))
+    .arg(number(lang, ("load", "yuk"), AskCommandText::Load))
+    .arg(number(lang, ("seeds", "tohumlar"), AskCommandText::Seeds))
+    .arg(number(lang, ("classes", "siniflar"), AskCommandText::Classes))
+    .arg(repeatable(lang, ("ignore", "yok-say"), "AD", AskCommandText::Ignore))
+    .arg(repeatable(lang, ("set", "ayar"), "AD=DEĞER", HelpText::Set).allow_hyphen_values(true))
+    .arg(option(lang, ("keep", "sakla"), "KLASÖR", AskCommandText::Keep))
+    .arg(number(lang, ("threads", "iplik"), HelpText::Threads))
+    .arg(flag(lang, "markdown", None, AskCommandText::Markdown).conflicts_with("json"))
+    .arg(flag(lang, "json", None, HelpText::Json))
+    .arg(junit.help(MinorCommandText::Junit.text(lang)))
 }
 
 /// Errors: the message for the first invalid argument.
@@ -127,7 +141,7 @@ pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String>
             let question = question.map_or("prova ask", |spec| spec.name);
             return Err(localize!(
                 lang,
-                Command::NotForQuestion,
+                AskCommandText::NotForQuestion,
                 option = option,
                 question = question,
                 names = names
@@ -153,7 +167,7 @@ pub(super) fn parse(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String>
             .map_or(AskFormat::Text, |entry| entry.1),
     };
     if args.dump == "-" && args.manifests().contains(&args.dump) {
-        return Err(localize!(lang, Command::BothPiped));
+        return Err(localize!(lang, AskCommandText::BothPiped));
     }
     Ok(args)
 }
@@ -167,21 +181,27 @@ fn find_question(
         let names = || QUESTIONS.iter().map(|spec| spec.name);
         let similar = Some(nearest(name, names())).filter(|similar| !similar.is_empty());
         let similar = similar.unwrap_or_else(|| names().map(str::to_owned).collect());
-        let hint = localize!(lang, Talk::DidYouMean, names = similar.join(", "));
+        let hint = localize!(lang, CliMessage::DidYouMean, names = similar.join(", "));
         return Err(format!(
             "{}\n  {hint}",
-            localize!(lang, Command::UnknownQuestion, word = name)
+            localize!(lang, AskCommandText::UnknownQuestion, word = name)
         ));
     };
     if !(spec.required_arg_count()..=spec.arguments.len()).contains(&arguments) {
-        return Err(localize!(lang, Command::WrongArguments, usage = usage(spec, lang)));
+        return Err(localize!(lang, AskCommandText::WrongArguments, usage = usage(spec, lang)));
     }
     Ok(spec)
 }
 
 fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String> {
     let invalid = |option: &str, value: &str, expected: &str| {
-        localize!(lang, Command::BadValue, option = option, word = value, expected = expected)
+        localize!(
+            lang,
+            AskCommandText::BadValue,
+            option = option,
+            word = value,
+            expected = expected
+        )
     };
     let count = |name: &str, max: u64| match integer(matches, name) {
         Some(count) if !(1..=max).contains(&count) => {

@@ -17,7 +17,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::load::LoadedDump;
 use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::{Sources as _, join};
-use crate::texts::ask::Command;
+use crate::texts::ask::AskCommandText;
 
 use super::fail;
 use crate::cli::output::file_error::write_error;
@@ -55,7 +55,11 @@ impl ScenarioSaver {
             |name: &String| dump.names() == [name.clone()] && built_in_path(name).is_some();
         let mut names = dump.names().iter().chain(&inputs.manifests);
         if names.any(|name| !is_file(name) && !is_built_in(name)) {
-            return Err(fail(&localize!(screen.lang, Command::KeepPiped), CliExit::Usage, screen));
+            return Err(fail(
+                &localize!(screen.lang, AskCommandText::KeepPiped),
+                CliExit::Usage,
+                screen,
+            ));
         }
         std::fs::create_dir_all(folder)
             .map_err(|error| write_error(folder)(error).report(screen))?;
@@ -108,7 +112,7 @@ impl ScenarioSaver {
             .and_then(|file| file.take(signature.len() as u64).read_to_end(&mut head));
         if path.symlink_metadata().is_ok() && (read.is_err() || head != signature.as_bytes()) {
             return Err(fail(
-                &localize!(screen.lang, Command::NotOurs, file = name),
+                &localize!(screen.lang, AskCommandText::ForeignFile, file = name),
                 CliExit::Io,
                 screen,
             ));

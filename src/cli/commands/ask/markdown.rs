@@ -2,7 +2,7 @@
 
 use crate::ask::{WorkloadResult, localize};
 use crate::texts::Key as _;
-use crate::texts::ask::Labelling;
+use crate::texts::ask::AskReportLabel;
 
 use super::report::{AskReport, LabeledLines};
 use super::text::{one_line, row_icon, status_icon, truncate_rows, with_flag};
@@ -46,7 +46,7 @@ pub(super) fn render_markdown(report: &AskReport, is_verbose: bool) -> String {
         blocks.push(parts.map(item).collect::<Vec<_>>().join("\n"));
         let (rows, more) = truncate_rows(&entry.answer.outcome.rows, is_verbose, report);
         if !rows.is_empty() {
-            let head = [Labelling::Workload, Labelling::WhatHappens]
+            let head = [AskReportLabel::Workload, AskReportLabel::WhatHappens]
                 .map(|label| label.text(lang))
                 .join(" | ");
             let row = |row: &WorkloadResult| {
@@ -66,7 +66,7 @@ pub(super) fn render_markdown(report: &AskReport, is_verbose: bool) -> String {
     }
     let skipped = report.skipped.iter();
     blocks.extend(skipped.map(|(name, reason)| {
-        escape_markdown(&localize!(lang, Labelling::Skipped, question = name, why = reason))
+        escape_markdown(&localize!(lang, AskReportLabel::Skipped, question = name, why = reason))
     }));
     let broken = report
         .already_broken
@@ -77,8 +77,8 @@ pub(super) fn render_markdown(report: &AskReport, is_verbose: bool) -> String {
         .into_iter()
         .map(|assumption| with_flag(&assumption, &escape_markdown(&assumption.text), "`"));
     let lists: [(_, Vec<String>); 2] = [
-        (Labelling::AlreadyBroken, broken.collect()),
-        (Labelling::Assumptions, assumptions.collect()),
+        (AskReportLabel::AlreadyBroken, broken.collect()),
+        (AskReportLabel::Assumptions, assumptions.collect()),
     ];
     for (label, items) in lists.into_iter().filter(|(_, items)| !items.is_empty()) {
         let (label, items) = (label.text(lang), items.join("\n- "));

@@ -8,7 +8,7 @@ use crate::cli::exit_codes::CliExit;
 use crate::kernel::Span;
 use crate::lab::VerdictStatus;
 use crate::texts::Lang;
-use crate::texts::ask::{Changing, Labelling};
+use crate::texts::ask::{AskReportLabel, RemedyText};
 use crate::texts::escaping::shell_quote;
 
 use super::keep::SavedScenarios;
@@ -51,7 +51,7 @@ impl AskReport {
     pub(super) fn title(&self) -> String {
         localize!(
             self.lang,
-            Labelling::Cluster,
+            AskReportLabel::Cluster,
             file = self.dump,
             nodes = self.nodes,
             pods = self.pods
@@ -112,7 +112,7 @@ impl AskReport {
         );
         localize!(
             self.lang,
-            Labelling::Total,
+            AskReportLabel::Total,
             all = self.entries.len(),
             yes = yes,
             no = no,
@@ -147,20 +147,20 @@ impl AskReport {
     }
 }
 
-pub(super) type LabeledLines = (Labelling, Vec<String>);
+pub(super) type LabeledLines = (AskReportLabel, Vec<String>);
 
 impl AnswerEntry {
     /// Formats a verdict such as `No. 2 workloads go down: …`.
     pub(super) fn verdict(&self, lang: Lang) -> String {
         let outcome = &self.answer.outcome;
         let labels = [
-            (VerdictStatus::Passed, Labelling::Yes),
-            (VerdictStatus::Inconclusive, Labelling::Open),
+            (VerdictStatus::Passed, AskReportLabel::Yes),
+            (VerdictStatus::Inconclusive, AskReportLabel::Inconclusive),
         ];
         let label = labels
             .into_iter()
             .find(|entry| entry.0 == outcome.status)
-            .map_or(Labelling::No, |entry| entry.1);
+            .map_or(AskReportLabel::No, |entry| entry.1);
         format!("{} {}", localize!(lang, label), outcome.summary)
     }
 
@@ -169,29 +169,31 @@ impl AnswerEntry {
         let (outcome, mut parts) = (&self.answer.outcome, Vec::new());
         if let Some(first) = &outcome.first_failure {
             let when = match first.after < Span::secs(1) {
-                true => localize!(lang, Labelling::AtOnce),
-                false => {
-                    localize!(lang, Labelling::After, time = format_duration(first.after, lang))
-                }
+                true => localize!(lang, AskReportLabel::AtOnce),
+                false => localize!(
+                    lang,
+                    AskReportLabel::After,
+                    time = format_duration(first.after, lang)
+                ),
             };
             parts.push((
-                Labelling::FirstBreak,
+                AskReportLabel::FirstBreak,
                 vec![format!("{when}: {} {}", first.object, first.text)],
             ));
-            parts.push((Labelling::Cause, vec![first.cause.clone()]));
+            parts.push((AskReportLabel::Cause, vec![first.cause.clone()]));
         }
-        parts.push((Labelling::NotSimulated, outcome.caveats.clone()));
+        parts.push((AskReportLabel::NotSimulated, outcome.caveats.clone()));
         let remedy = match &self.answer.remedy {
             RemedyResult::NotNeeded => Vec::new(),
             RemedyResult::NotTried => {
-                vec![localize!(lang, Changing::NotTried, question = self.answer.args.join(" "))]
+                vec![localize!(lang, RemedyText::NotTried, question = self.answer.args.join(" "))]
             }
-            RemedyResult::NoneFound { trials: 0 } => vec![localize!(lang, Changing::NoneApplies)],
+            RemedyResult::NoneFound { trials: 0 } => vec![localize!(lang, RemedyText::NoneApplies)],
             RemedyResult::NoneFound { trials } => {
-                vec![localize!(lang, Changing::NoneFound, count = trials)]
+                vec![localize!(lang, RemedyText::NoneFound, count = trials)]
             }
             RemedyResult::Confirmed { changes, outcome, with_fewer_nodes, .. } => {
-                let confirmed = localize!(lang, Changing::Confirmed, summary = outcome.summary);
+                let confirmed = localize!(lang, RemedyText::Confirmed, summary = outcome.summary);
                 changes
                     .iter()
                     .map(|(_, text)| text.clone())
@@ -200,7 +202,7 @@ impl AnswerEntry {
                     .collect()
             }
         };
-        parts.push((Labelling::Change, remedy));
+        parts.push((AskReportLabel::Change, remedy));
         parts.retain(|(_, lines)| lines.iter().any(|line| !line.is_empty()));
         parts
     }
@@ -211,10 +213,13 @@ impl AnswerEntry {
             file.iter().map(|name| format!("prova dashboard {}", shell_quote(name))).collect()
         };
         let mut parts: Vec<LabeledLines> = vec![
-            (Labelling::Chance, self.answer.describe_seed_variation(lang).into_iter().collect()),
-            (Labelling::Note, self.answer.outcome.notes.clone()),
-            (Labelling::Scenario, open(&self.saved.scenario)),
-            (Labelling::WithChange, open(&self.saved.with_change)),
+            (
+                AskReportLabel::Randomness,
+                self.answer.describe_seed_variation(lang).into_iter().collect(),
+            ),
+            (AskReportLabel::Note, self.answer.outcome.notes.clone()),
+            (AskReportLabel::Scenario, open(&self.saved.scenario)),
+            (AskReportLabel::WithChange, open(&self.saved.with_change)),
         ];
         parts.retain(|(_, lines)| !lines.is_empty());
         parts

@@ -6,7 +6,7 @@ use crate::ask::{AnswerAssumption, WorkloadImpact, WorkloadResult, localize};
 use crate::cli::output::console::{CliScreen, Paint};
 use crate::lab::VerdictStatus;
 use crate::texts::Key as _;
-use crate::texts::ask::Labelling;
+use crate::texts::ask::AskReportLabel;
 
 use super::report::{AnswerEntry, AskReport, LabeledLines};
 
@@ -24,7 +24,8 @@ pub(super) fn truncate_rows<'t, T>(
         rows.split_at(if is_verbose { rows.len() } else { rows.len().min(MAX_ROWS) });
     (
         shown,
-        (!rest.is_empty()).then(|| localize!(report.lang, Labelling::MoreRows, count = rest.len())),
+        (!rest.is_empty())
+            .then(|| localize!(report.lang, AskReportLabel::MoreRows, count = rest.len())),
     )
 }
 
@@ -97,7 +98,7 @@ fn print_already_broken(report: &AskReport, screen: &mut CliScreen) {
     if !shown.is_empty() {
         screen.line(&format!(
             "\n{}",
-            screen.styled(Labelling::AlreadyBroken.text(report.lang), Paint::Bold)
+            screen.styled(AskReportLabel::AlreadyBroken.text(report.lang), Paint::Bold)
         ));
     }
     for (object, text) in shown {
@@ -146,12 +147,13 @@ pub(super) fn print_footer(report: &AskReport, screen: &mut CliScreen) {
         screen.line("");
         screen.write_wrapped(
             "",
-            &localize!(lang, Labelling::Skipped, question = question, why = reason),
+            &localize!(lang, AskReportLabel::Skipped, question = question, why = reason),
             Paint::Dim,
             0,
         );
     }
-    screen.line(&format!("\n{}", screen.styled(Labelling::Assumptions.text(lang), Paint::Bold)));
+    screen
+        .line(&format!("\n{}", screen.styled(AskReportLabel::Assumptions.text(lang), Paint::Bold)));
     let bullet = if screen.options.plain { "  " } else { "  · " };
     for assumption in report.assumptions() {
         print_item(bullet, &with_flag(&assumption, &assumption.text, ""), screen);
@@ -162,6 +164,6 @@ pub(super) fn print_footer(report: &AskReport, screen: &mut CliScreen) {
     if report.status() != VerdictStatus::Passed
         && report.entries.iter().all(|entry| entry.saved.scenario.is_none())
     {
-        screen.info(Labelling::KeepHint.text(lang));
+        screen.info(AskReportLabel::KeepHint.text(lang));
     }
 }

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::course::Exercise;
 use crate::course::embedded_assets::WORKSPACE_DIR;
-use crate::texts::grade_command::Grading;
+use crate::texts::grade_command::GradeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::exercises::grade_workspace;
@@ -82,7 +82,7 @@ impl SubprocessGrader {
         let mut grade = match &student.workspace {
             Some(folder) if student.has_started(&exercise.id) => {
                 if exercise.program.is_some() && !self.runs_programs {
-                    not_graded(Grading::NotRun.text(self.lang))
+                    not_graded(GradeCommandText::NotRun.text(self.lang))
                 } else {
                     self.run(folder, &exercise.id)
                         .unwrap_or_else(|error| not_graded(&error.to_string()))
@@ -108,7 +108,7 @@ impl SubprocessGrader {
             child.kill().and_then(|()| child.wait())?;
             let seconds = TIME_LIMIT.as_secs().to_string();
             return Err(io::Error::other(
-                Grading::TooSlow.fill(self.lang, &[("seconds", seconds)]),
+                GradeCommandText::TooSlow.fill(self.lang, &[("seconds", seconds)]),
             ));
         };
         child.wait()?;

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::texts::Key as _;
-use crate::texts::grade_command::Grading;
+use crate::texts::grade_command::GradeCommandText;
 
 use super::StudentGrades;
 use crate::cli::output::console::CliScreen;
@@ -69,7 +69,8 @@ fn one_line(text: &str) -> String {
 /// Prints the table, its legend, and the reasons for missing grades.
 pub(super) fn print(ids: &[&str], rows: &[StudentGrades], screen: &mut CliScreen) {
     let lang = screen.lang;
-    let (heading, total) = (Grading::Student.text(lang), Grading::Passed.text(lang));
+    let (heading, total) =
+        (GradeCommandText::Student.text(lang), GradeCommandText::Passed.text(lang));
     let names: Vec<String> = rows.iter().map(|row| one_line(&row.student.name)).collect();
     let width = names.iter().map(|name| name.width()).fold(heading.width(), usize::max);
     let pad =
@@ -90,10 +91,10 @@ pub(super) fn print(ids: &[&str], rows: &[StudentGrades], screen: &mut CliScreen
         screen.line("");
     }
     let marks = ["passed", "failed"].map(|result| (result, result_mark(result, screen)));
-    screen.line(&Grading::Legend.fill(lang, &marks));
+    screen.line(&GradeCommandText::Legend.fill(lang, &marks));
     for (row, name) in rows.iter().zip(&names) {
         if row.student.workspace.is_none() {
-            screen.line(&format!("{name}: {}", Grading::NoWork.text(lang)));
+            screen.line(&format!("{name}: {}", GradeCommandText::NoWork.text(lang)));
         }
         for (grade, id) in row.grades.iter().zip(ids) {
             if let Some(reason) = grade["why"].as_str().and_then(|reason| reason.lines().next()) {

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::kernel::{SimTime, Span};
 use crate::storm::{Counterexample, RareSituation, Storm, StormSeedResult};
 use crate::texts::escaping::shell_quote;
-use crate::texts::storm::{Storms, Written};
+use crate::texts::storm::{StormScenarioText, StormText};
 use crate::texts::{Key as _, Lang};
 
 use super::StormParameters;
@@ -77,7 +77,7 @@ impl<'j> StormSummary<'j> {
             None => screen.line(&format!(
                 "{} {}",
                 screen.status_mark(true),
-                Storms::Clean.text(screen.lang)
+                StormText::Clean.text(screen.lang)
             )),
         }
     }
@@ -94,14 +94,14 @@ impl<'j> StormSummary<'j> {
             ("faults", number_format::count(lang, self.faults)),
             ("seconds", number_format::count(lang, self.virtual_ms / 1_000)),
         ];
-        screen.line(&screen.styled(&Storms::Title.fill(lang, &args), Paint::Bold));
+        screen.line(&screen.styled(&StormText::Title.fill(lang, &args), Paint::Bold));
         if !description.bugs.is_empty() {
-            screen.line(&Storms::Bugs.fill(lang, &args));
+            screen.line(&StormText::Bugs.fill(lang, &args));
         }
-        screen.line(&Storms::Totals.fill(lang, &args));
+        screen.line(&StormText::Totals.fill(lang, &args));
         if self.excused > 0 {
             let runs = number_format::count(lang, self.excused);
-            screen.line(&Storms::Excused.fill(lang, &[("runs", runs)]));
+            screen.line(&StormText::Excused.fill(lang, &[("runs", runs)]));
         }
     }
 
@@ -113,7 +113,7 @@ impl<'j> StormSummary<'j> {
             [("reached", reached.len().to_string()), ("all", self.situations.len().to_string())];
         let width =
             self.situations.iter().map(|(situation, _)| situation.name.len()).max().unwrap_or(0);
-        for (title, rows) in [(Storms::Reached, reached), (Storms::NotReached, missed)] {
+        for (title, rows) in [(StormText::Reached, reached), (StormText::NotReached, missed)] {
             if !rows.is_empty() {
                 screen.line("");
                 screen.line(&screen.styled(&title.fill(lang, &args), Paint::Bold));
@@ -149,7 +149,7 @@ impl<'j> StormSummary<'j> {
 impl ShrunkViolation {
     /// The commands that run the scenario and that open it at the violation.
     fn commands(&self, lang: Lang) -> [String; 2] {
-        let (file, bookmark) = (shell_quote(&self.file), Written::Bookmark.text(lang));
+        let (file, bookmark) = (shell_quote(&self.file), StormScenarioText::Bookmark.text(lang));
         [format!("prova run {file}"), format!("prova dashboard {file} --at {bookmark}")]
     }
 
@@ -165,14 +165,16 @@ impl ShrunkViolation {
             ("at", number_format::timestamp(lang, SimTime::from_nanos(violation.at_ns))),
             ("seen", violation.localized_evidence(lang).to_owned()),
         ];
-        let title = screen.styled(&Storms::Violated.fill(lang, &args), Paint::Bad);
+        let title = screen.styled(&StormText::Violated.fill(lang, &args), Paint::Bad);
         screen.line(&format!("{} {title}", screen.status_mark(false)));
-        screen.line(&format!("  {}", Storms::Shrunk.fill(lang, &args)));
+        screen.line(&format!("  {}", StormText::Shrunk.fill(lang, &args)));
         for step in plan.formatted_steps() {
             screen.line(&format!("    {step}"));
         }
-        screen.write_wrapped("  ", &Storms::Seen.fill(lang, &args), Paint::Plain, 4);
-        for (key, command) in [Storms::Repeat, Storms::Look].into_iter().zip(self.commands(lang)) {
+        screen.write_wrapped("  ", &StormText::Observed.fill(lang, &args), Paint::Plain, 4);
+        for (key, command) in
+            [StormText::Repeat, StormText::InspectHint].into_iter().zip(self.commands(lang))
+        {
             screen.line(&format!("  {}", key.fill(lang, &[("command", command)])));
         }
     }

@@ -11,8 +11,8 @@ use std::sync::{Mutex, PoisonError};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::storm::{self, Counterexample, Storm, StormSeedResult};
-use crate::texts::storm::Storms;
-use crate::texts::sweep_panics::Panics;
+use crate::texts::storm::StormText;
+use crate::texts::sweep_panics::SweepPanicText;
 use crate::texts::{Key as _, Lang};
 
 use super::StormParameters;
@@ -29,7 +29,7 @@ thread_local! {
 /// Describes how to reproduce the panicking thread's run. Returns `None` outside a storm.
 pub(in crate::cli) fn reproduction_hint(lang: Lang) -> Option<String> {
     let (seed, command) = RUNNING.take()?;
-    Some(Panics::InSeed.fill(lang, &[("seed", seed.to_string()), ("command", command)]))
+    Some(SweepPanicText::InSeed.fill(lang, &[("seed", seed.to_string()), ("command", command)]))
 }
 
 fn with_current_seed<R>(seed: u64, command: String, work: impl FnOnce() -> R) -> R {
@@ -59,7 +59,7 @@ pub(super) fn run_seeds(
     (seeds, threads): (RangeInclusive<u64>, Option<u64>),
     screen: &CliScreen,
 ) -> Result<Vec<Option<StormSeedResult>>, String> {
-    let bar = progress_bar(Some(seeds.end() - seeds.start() + 1), Storms::Progress, screen);
+    let bar = progress_bar(Some(seeds.end() - seeds.start() + 1), StormText::Progress, screen);
     let show =
         |reached: usize| bar.set_message(format!("{reached}/{}", storm.kind.situations.len()));
     show(0);
@@ -96,7 +96,7 @@ pub(super) fn shrink(
     (seed, command): (u64, &str),
     screen: &CliScreen,
 ) -> Option<Counterexample> {
-    let bar = progress_bar(None, Storms::Shrinking, screen);
+    let bar = progress_bar(None, StormText::Shrinking, screen);
     let progress = |steps: usize| {
         bar.set_message(steps.to_string());
         bar.inc(1);
@@ -107,7 +107,7 @@ pub(super) fn shrink(
     example
 }
 
-fn progress_bar(length: Option<u64>, template: Storms, screen: &CliScreen) -> ProgressBar {
+fn progress_bar(length: Option<u64>, template: StormText, screen: &CliScreen) -> ProgressBar {
     let is_shown =
         std::io::stderr().is_terminal() && !screen.options.quiet && !screen.options.plain;
     let target = if is_shown { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };

@@ -13,9 +13,9 @@ use crate::dashboard::exercise_panel::{
 };
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::Task as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
 use crate::texts::dashboard::general;
-use crate::texts::incidents::Incidents;
+use crate::texts::incidents::IncidentText;
 
 use super::Exercises;
 
@@ -76,7 +76,7 @@ impl Exercises {
             ))
         });
         let items = items.collect();
-        let label = general::Say::NarrowLabel.text(lang);
+        let label = general::DashboardText::NarrowLabel.text(lang);
         ui.open_prompt_with_title(PromptKind::Exercises, &title, Some(label), items);
         if let Some(overlay) = &mut ui.overlay {
             overlay.selected = selected;
@@ -157,7 +157,7 @@ impl Exercises {
             let items = files.into_iter().map(item).collect();
             ui.open_prompt_with_title(
                 PromptKind::Menu,
-                Incidents::WhichFile.text(ui.look.lang),
+                IncidentText::WhichFile.text(ui.look.lang),
                 None,
                 items,
             );

@@ -9,7 +9,7 @@ use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::OrderedSet;
 use crate::scenario::scalar_types::Duration;
-use crate::texts::dashboard::exercise_panel::Task as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
 use crate::texts::{Key as _, Lang};
 
 use super::Exercises;

@@ -9,7 +9,7 @@ use crate::dashboard::exercise_panel::{
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::Task as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
 
 use super::Exercises;
 

@@ -17,7 +17,7 @@ use crate::narration::number_format;
 use crate::observe::explain;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::Task as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
 
 use super::Exercises;
 

@@ -10,7 +10,7 @@ mod task_keys;
 
 use crate::course::{ExerciseState, LearnerProgress};
 use crate::dashboard::screen_model::Focus;
-use crate::texts::dashboard::kubectl::Kubectl;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
 
 use super::Effect;
 use super::build_screen::PageCache;
@@ -58,11 +58,11 @@ impl Exercises {
     }
 
     /// The lines that the kubectl prompt prints when it first opens.
-    pub(super) fn prompt_greeting(&self) -> &'static [Kubectl] {
+    pub(super) fn prompt_greeting(&self) -> &'static [KubectlPromptText] {
         match (self.is_in_incident(), self.is_open()) {
             (true, _) => &[],
-            (false, true) => &[Kubectl::Welcome, Kubectl::InExercise],
-            (false, false) => &[Kubectl::Welcome],
+            (false, true) => &[KubectlPromptText::Welcome, KubectlPromptText::InExercise],
+            (false, false) => &[KubectlPromptText::Welcome],
         }
     }
 

@@ -30,7 +30,7 @@ use crate::lab::{RunOptions, Timeline, UserAction};
 use crate::scenario::insert_source_entry::{is_valid_ron, with_entries, with_field};
 use crate::scenario::steps::Action;
 use crate::texts::course::CourseMessage;
-use crate::texts::dashboard::exercise_panel::Task as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
 use crate::texts::learner_program::LearnerProgramMessage;
 use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};

@@ -16,7 +16,7 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::{SimTime, Span};
-use crate::texts::incidents::Incidents;
+use crate::texts::incidents::IncidentText;
 use crate::texts::{Key as _, fold};
 
 use super::Exercises;
@@ -90,9 +90,9 @@ impl Exercises {
         let is_untried =
             exercise_session.is_untried && session.focus == Focus::Task && !self.is_in_incident();
         let key = if self.are_views_locked() {
-            Incidents::Headline
+            IncidentText::Headline
         } else {
-            is_untried.then_some(Incidents::Untried)?
+            is_untried.then_some(IncidentText::Untried)?
         };
         Some(Headline { says: key.text(ui.look.lang).to_owned(), ..Headline::default() })
     }
@@ -105,9 +105,9 @@ impl Exercises {
     ) -> bool {
         let reveals = matches!(command, Command::View(_)) || REVEALING_COMMANDS.contains(&command);
         let key = if self.is_in_incident() && FORBIDDEN_COMMANDS.contains(&command) {
-            Incidents::OnlyKubectl
+            IncidentText::OnlyKubectl
         } else if self.are_views_locked() && reveals && ui.session.is_some() {
-            Incidents::Sealed
+            IncidentText::ViewsLocked
         } else {
             return false;
         };
@@ -195,7 +195,7 @@ impl Exercises {
         let text = exercise_session.exercise.text().trim_start_matches("# ").replace('`', "");
         let (title, task) = text.split_once('\n').unwrap_or_default();
         kubectl.print_section(title, task);
-        kubectl.print(Role::Faint, Incidents::AtPrompt.text(ui.look.lang));
+        kubectl.print(Role::Faint, IncidentText::AtPrompt.text(ui.look.lang));
     }
 
     /// Runs `check`, `hint`, `task` or `sleep`. Returns false for a kubectl command.
@@ -221,7 +221,7 @@ impl Exercises {
         kubectl.echo(line);
         match (word.as_str(), incident_journal::parse_sleep_duration(rest), &mut ui.session) {
             ("check" | "denetle", ..) => {
-                kubectl.print(Role::Faint, Incidents::Checking.text(lang));
+                kubectl.print(Role::Faint, IncidentText::Checking.text(lang));
                 self.record_incident(ui, true);
             }
             ("hint" | "ipucu", ..) => self.show_next_hint(ui),

@@ -7,7 +7,7 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::KeyPress;
 use crate::dashboard::screen_model::KeyHint;
 use crate::texts::dashboard::command_labels;
-use crate::texts::dashboard::general::Say;
+use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Key as _, LocalizedText};
 
 use super::Exercises;
@@ -24,7 +24,7 @@ impl Exercises {
             (true, _) => command_labels::NEXT_BAR,
             (false, true) => command_labels::ANSWER_BAR,
             (false, false) if self.is_in_incident() => {
-                crate::texts::incidents::Incidents::Bar.pair()
+                crate::texts::incidents::IncidentText::Bar.pair()
             }
             (false, false) => command_labels::EDIT_BAR,
         };
@@ -63,7 +63,7 @@ impl Exercises {
         let hints = entries.into_iter().filter_map(|(command, label)| key_hint(command, label));
         let mut hints: Vec<KeyHint> = hints.collect();
         if paging::overflows(&self.task_page(ui), ui.look.size) {
-            hints.insert(hints.len().min(1), ui.fixed_hint("↑↓", Say::BarRead));
+            hints.insert(hints.len().min(1), ui.fixed_hint("↑↓", DashboardText::BarRead));
         }
         hints
     }

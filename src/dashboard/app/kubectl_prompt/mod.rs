@@ -7,8 +7,8 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Console, KeyHint};
 use crate::lab::{KubectlProgress, KubectlSession};
 use crate::texts::Key as _;
-use crate::texts::dashboard::general::Say;
-use crate::texts::dashboard::kubectl::Kubectl;
+use crate::texts::dashboard::general::DashboardText;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
 
 use super::Effect;
 use super::lend_timeline_to_clients::ClientPosition;
@@ -129,7 +129,7 @@ impl KubectlPrompt {
     }
 
     /// Opens the prompt. The greeting is printed once per scenario.
-    pub(super) fn open_kubectl(&mut self, ui: &UiState, greeting: &[Kubectl]) {
+    pub(super) fn open_kubectl(&mut self, ui: &UiState, greeting: &[KubectlPromptText]) {
         self.is_open = true;
         if self.greeted.replace(ui.open_count) != Some(ui.open_count) {
             self.output.begin_command();
@@ -181,7 +181,7 @@ impl KubectlPrompt {
         let running = self.running.take_if(|running| is_ready && !running.needs_host);
         let Some(mut running) = running else { return false };
         if running.position.is_some_and(|before| ui.is_rewound_since(before)) {
-            self.output.print_line(Role::Warning, Kubectl::Rewound.text(lang));
+            self.output.print_line(Role::Warning, KubectlPromptText::Rewound.text(lang));
             return true;
         }
         let Some(session) = &mut ui.session else { return true };
@@ -194,7 +194,10 @@ impl KubectlPrompt {
         let (output, (stdout, stderr)) = (&mut self.output, running.session.take_output());
         if changes.has_branched {
             let number = (session.current + 1).to_string();
-            output.print_line(Role::Mark, &Kubectl::Branched.fill(lang, &[("number", number)]));
+            output.print_line(
+                Role::Mark,
+                &KubectlPromptText::Branched.fill(lang, &[("number", number)]),
+            );
         }
         output.write(Role::Plain, &stdout);
         output.write(Role::Warning, &stderr);
@@ -242,7 +245,7 @@ impl KubectlPrompt {
         } else if let Some(command) = command.filter(|_| is_waiting || is_shortcut) {
             return Some(PromptRequest::Command(command));
         } else if is_waiting {
-            ui.tell(Role::Unknown, Kubectl::StillRuns.text(ui.look.lang));
+            ui.tell(Role::Unknown, KubectlPromptText::StillRuns.text(ui.look.lang));
         } else if press.key == Key::Enter {
             return self.submit_kubectl_line();
         } else if press.key == Key::Tab {
@@ -302,8 +305,10 @@ impl KubectlPrompt {
             self.output.print_line(Role::Faint, &listed.join("  "));
             if listed.len() < candidates.len() {
                 let args = [("count", (candidates.len() - listed.len()).to_string())];
-                self.output
-                    .print_line(Role::Faint, &Kubectl::MoreCandidates.fill(ui.look.lang, &args));
+                self.output.print_line(
+                    Role::Faint,
+                    &KubectlPromptText::MoreCandidates.fill(ui.look.lang, &args),
+                );
             }
         }
         line.replace_range(start.., &word);
@@ -320,20 +325,21 @@ impl KubectlPrompt {
         let session = ui.session.as_ref().filter(|_| self.is_open)?;
         let rows = self.output.visible_rows(usize::from(ui.look.size.0), height);
         let (state, status) = if session.playing || session.seek.is_some() {
-            (Say::StatePlays, Kubectl::Waits)
+            (DashboardText::StatePlays, KubectlPromptText::Waits)
         } else if session.timeline().run().is_over() {
-            (Say::StateStands, Kubectl::WaitsAtEnd)
+            (DashboardText::StateStands, KubectlPromptText::WaitsAtEnd)
         } else {
-            (Say::StateStands, Kubectl::WaitsPaused)
+            (DashboardText::StateStands, KubectlPromptText::WaitsPaused)
         };
         let args = [
             ("at", ui.format_current_time()),
             ("state", state.text(lang).trim_end_matches([' ', '·']).to_owned()),
         ];
-        let mut title = Kubectl::Title.fill(lang, &args);
+        let mut title = KubectlPromptText::Title.fill(lang, &args);
         let KubectlPrompt { editor, output, running, .. } = &*self;
         if output.rows_below() > 0 {
-            let below = Kubectl::Scrolled.fill(lang, &[("count", output.rows_below().to_string())]);
+            let below = KubectlPromptText::Scrolled
+                .fill(lang, &[("count", output.rows_below().to_string())]);
             title = format!("{title} · {below}");
         }
         Some(Console {
@@ -348,19 +354,25 @@ impl KubectlPrompt {
 
     pub(super) fn kubectl_key_hints(&self, ui: &UiState) -> Vec<KeyHint> {
         let (play, scroll) =
-            (ui.key_hint(Command::Play, None), ui.fixed_hint("PgUp", Kubectl::BarScroll));
+            (ui.key_hint(Command::Play, None), ui.fixed_hint("PgUp", KubectlPromptText::BarScroll));
         let keys = if self.is_waiting() {
             let [step, fact] =
                 [Command::Forward, Command::NextFact].map(|command| ui.key_hint(command, None));
-            vec![Some(ui.fixed_hint("Esc", Kubectl::BarStop)), play, step, fact, Some(scroll)]
+            vec![
+                Some(ui.fixed_hint("Esc", KubectlPromptText::BarStop)),
+                play,
+                step,
+                fact,
+                Some(scroll),
+            ]
         } else {
             vec![
-                Some(ui.fixed_hint("Enter", Kubectl::BarRun)),
-                Some(ui.fixed_hint("Tab", Kubectl::BarComplete)),
-                Some(ui.fixed_hint("↑↓", Kubectl::BarHistory)),
+                Some(ui.fixed_hint("Enter", KubectlPromptText::BarRun)),
+                Some(ui.fixed_hint("Tab", KubectlPromptText::BarComplete)),
+                Some(ui.fixed_hint("↑↓", KubectlPromptText::BarHistory)),
                 Some(scroll),
                 play.filter(|hint| hint.key == "Space"),
-                Some(ui.fixed_hint("Esc", Say::BarClose)),
+                Some(ui.fixed_hint("Esc", DashboardText::BarClose)),
             ]
         };
         keys.into_iter().flatten().collect()

@@ -15,7 +15,7 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Text;
 use crate::texts::Key as _;
-use crate::texts::dashboard::guided_path::Path;
+use crate::texts::dashboard::guided_path::GuidedPathText;
 
 use super::{KeyOutcome, LessonContext, Lessons};
 
@@ -195,8 +195,8 @@ impl Lessons {
             }
             Some(LessonStep::Exercise(id)) => {
                 match self.exercise_options(cx.ui, cx.exercises, id).get(cursor.unwrap_or(0)) {
-                    Some(Path::Begin) => self.begin_exercise(cx, id),
-                    Some(Path::Later) => self.skip_step(cx),
+                    Some(GuidedPathText::Begin) => self.begin_exercise(cx, id),
+                    Some(GuidedPathText::Later) => self.skip_step(cx),
                     Some(_) | None => self.next_step(cx),
                 }
             }
@@ -215,15 +215,15 @@ impl Lessons {
         ui: &UiState,
         exercises: &Exercises,
         id: &str,
-    ) -> Vec<Path> {
+    ) -> Vec<GuidedPathText> {
         let exercise = localized_exercise(id, ui.look.lang).and_then(|loaded| loaded.value);
         let has_error = self.guide.as_ref().is_some_and(|guide| guide.error.is_some());
         let can_open = !has_error && exercise.is_some_and(|exercise| exercise.program.is_none());
         match (can_open, exercises.progress().state(id)) {
-            (false, _) => vec![Path::GoOn],
-            (true, ExerciseState::Done) => vec![Path::GoOn, Path::Begin],
+            (false, _) => vec![GuidedPathText::Continue],
+            (true, ExerciseState::Done) => vec![GuidedPathText::Continue, GuidedPathText::Begin],
             (true, ExerciseState::New | ExerciseState::Tried | ExerciseState::Skipped) => {
-                vec![Path::Begin, Path::Later]
+                vec![GuidedPathText::Begin, GuidedPathText::Later]
             }
         }
     }
@@ -292,11 +292,12 @@ impl Lessons {
 /// Lets a learner who only presses Enter get past an exercise.
 fn offer_to_skip(ui: &mut UiState) {
     let lang = ui.look.lang;
-    let item =
-        |label: Path, action| MenuItem::new(Text::plain(label.text(lang)), Text::default(), action);
+    let item = |label: GuidedPathText, action| {
+        MenuItem::new(Text::plain(label.text(lang)), Text::default(), action)
+    };
     let items = vec![
-        item(Path::Later, MenuAction::Command(Command::Skip)),
-        item(Path::KeepWorking, MenuAction::Cancel),
+        item(GuidedPathText::Later, MenuAction::Command(Command::Skip)),
+        item(GuidedPathText::KeepWorking, MenuAction::Cancel),
     ];
-    ui.open_prompt_with_title(PromptKind::Menu, Path::Stuck.text(lang), None, items);
+    ui.open_prompt_with_title(PromptKind::Menu, GuidedPathText::Stuck.text(lang), None, items);
 }

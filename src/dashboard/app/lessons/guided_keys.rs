@@ -11,9 +11,9 @@ use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Focus, KeyHint};
 use crate::texts::Key as _;
-use crate::texts::dashboard::general::Say;
-use crate::texts::dashboard::guided_path::Path;
-use crate::texts::dashboard::kubectl::Kubectl;
+use crate::texts::dashboard::general::DashboardText;
+use crate::texts::dashboard::guided_path::GuidedPathText;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
 
 use super::guided_answers::AnswerInput;
 use super::{KeyOutcome, LessonContext, Lessons};
@@ -95,10 +95,10 @@ impl Lessons {
         } else if is_any_of(&[Command::Goto, Command::Panel]) {
             self.open_step_menu(cx.ui);
         } else if is_any_of(&[Command::Hint]) {
-            let title = Say::HintTitle.text(cx.ui.look.lang);
-            cx.ui.show_text(PromptKind::Text, title, &cx.ui.words().text(Path::Hint));
+            let title = DashboardText::HintTitle.text(cx.ui.look.lang);
+            cx.ui.show_text(PromptKind::Text, title, &cx.ui.words().text(GuidedPathText::Hint));
         } else {
-            cx.ui.tell(Role::Unknown, Path::EnterLeadsOn.text(cx.ui.look.lang));
+            cx.ui.tell(Role::Unknown, GuidedPathText::EnterContinues.text(cx.ui.look.lang));
         }
     }
 
@@ -122,36 +122,42 @@ impl Lessons {
         let is_answered =
             input.is_some_and(|(kind, count)| guide.form.answer(kind, count).is_some());
         let enter = match guide.current() {
-            _ if input.is_some() && !is_answered && guide.form.is_warned => Path::BarPass,
-            LessonStep::Predict(_) => Path::BarWatch,
-            LessonStep::Question(_) if input.is_some() => Path::BarAnswer,
-            LessonStep::WatchStep(_) if guide.phase.is_watching() => Path::BarForward,
-            LessonStep::Kubectl(_) if has_run => Path::BarPrompt,
-            LessonStep::Summary if self.chapter_at_offset(1).is_some() => Path::BarNextChapter,
+            _ if input.is_some() && !is_answered && guide.form.is_warned => GuidedPathText::BarPass,
+            LessonStep::Predict(_) => GuidedPathText::BarWatch,
+            LessonStep::Question(_) if input.is_some() => GuidedPathText::BarAnswer,
+            LessonStep::WatchStep(_) if guide.phase.is_watching() => GuidedPathText::BarForward,
+            LessonStep::Kubectl(_) if has_run => GuidedPathText::BarPrompt,
+            LessonStep::Summary if self.chapter_at_offset(1).is_some() => {
+                GuidedPathText::BarNextChapter
+            }
             LessonStep::Read(_)
             | LessonStep::WatchStep(_)
             | LessonStep::Kubectl(_)
             | LessonStep::Exercise(_)
             | LessonStep::Question(_)
-            | LessonStep::Summary => Path::BarOn,
+            | LessonStep::Summary => GuidedPathText::BarContinue,
         };
         let kind = input.map(|(kind, _)| kind);
         let is_first = guide.step == 0 && guide.page == 0 && self.chapter_at_offset(-1).is_none();
-        let labeled = |command, label: Path| ui.key_hint(command, Some(label.pair()));
+        let labeled = |command, label: GuidedPathText| ui.key_hint(command, Some(label.pair()));
         // Letter shortcuts are unavailable while the learner types an answer.
         let unless_typing =
             |hint: Option<KeyHint>| hint.filter(|_| kind != Some(AnswerInput::Word));
         let hints = [
             Some(ui.fixed_hint("Enter", enter)),
-            kind.filter(|kind| !kind.is_text_input()).map(|_| ui.fixed_hint("↑↓", Path::BarChoose)),
+            kind.filter(|kind| !kind.is_text_input())
+                .map(|_| ui.fixed_hint("↑↓", GuidedPathText::BarChoose)),
             kind.filter(|kind| *kind == AnswerInput::MultipleChoice)
-                .map(|_| ui.fixed_hint("Space", Path::BarMark)),
-            (!is_first).then(|| ui.fixed_hint("Backspace", Path::BarBack)),
-            ui.key_hint(Command::Play, None).filter(|_| has_run && enter != Path::BarPrompt),
-            labeled(Command::Skip, Path::BarSkip).filter(|_| enter == Path::BarPrompt),
-            labeled(Command::Out, Path::BarCourse),
-            unless_typing(labeled(Command::Language, Path::OtherLanguage)).filter(|_| !has_run),
-            unless_typing(labeled(Command::Goto, Path::BarSteps)).filter(|_| !has_run),
+                .map(|_| ui.fixed_hint("Space", GuidedPathText::BarMark)),
+            (!is_first).then(|| ui.fixed_hint("Backspace", GuidedPathText::BarBack)),
+            ui.key_hint(Command::Play, None)
+                .filter(|_| has_run && enter != GuidedPathText::BarPrompt),
+            labeled(Command::Skip, GuidedPathText::BarSkip)
+                .filter(|_| enter == GuidedPathText::BarPrompt),
+            labeled(Command::Out, GuidedPathText::BarCourse),
+            unless_typing(labeled(Command::Language, GuidedPathText::OtherLanguage))
+                .filter(|_| !has_run),
+            unless_typing(labeled(Command::Goto, GuidedPathText::BarSteps)).filter(|_| !has_run),
             ui.key_hint(Command::Why, None).filter(|_| has_run),
             ui.key_hint(Command::Kubectl, None).filter(|_| has_run),
             unless_typing(ui.key_hint(Command::Quit, None)),
@@ -172,16 +178,19 @@ impl Lessons {
             exercises.can_advance_from_exercise(ui, kubectl),
             self.is_stuck(ui, exercises),
         ) {
-            (true, _) => Some(Path::BarOn),
-            (false, true) => Some(Path::BarStuck),
+            (true, _) => Some(GuidedPathText::BarContinue),
+            (false, true) => Some(GuidedPathText::BarStuck),
             (false, false) => None,
         };
         if let Some(label) = enter {
             hints.retain(|hint| hint.key != "Enter");
             hints.insert(0, ui.fixed_hint("Enter", label));
         }
-        if ui.overlay.is_none() && !kubectl.is_in_kubectl(ui) && enter != Some(Path::BarOn) {
-            let skip = ui.key_hint(Command::Skip, Some(Path::BarSkip.pair()));
+        if ui.overlay.is_none()
+            && !kubectl.is_in_kubectl(ui)
+            && enter != Some(GuidedPathText::BarContinue)
+        {
+            let skip = ui.key_hint(Command::Skip, Some(GuidedPathText::BarSkip.pair()));
             let index = hints.len().min(1);
             hints.splice(index..index, skip);
         }
@@ -195,12 +204,16 @@ impl Lessons {
         default_bar: impl FnOnce() -> Vec<KeyHint>,
     ) -> Vec<KeyHint> {
         let state = self.guide.as_ref().map(|guide| guide.kubectl_step).unwrap_or_default();
-        let scroll = ui.fixed_hint("PgUp", Kubectl::BarScroll);
+        let scroll = ui.fixed_hint("PgUp", KubectlPromptText::BarScroll);
         if kubectl.is_waiting() {
-            let enter = if state.enter_stops { Path::BarStop } else { Path::BarForward };
+            let enter = if state.enter_stops {
+                GuidedPathText::BarStop
+            } else {
+                GuidedPathText::BarForward
+            };
             return vec![
                 ui.fixed_hint("Enter", enter),
-                ui.fixed_hint("Esc", Kubectl::BarStop),
+                ui.fixed_hint("Esc", KubectlPromptText::BarStop),
                 scroll,
             ];
         } else if !kubectl.line().is_empty() {
@@ -208,10 +221,13 @@ impl Lessons {
         }
         let suggests = self.has_suggestion();
         let hints = [
-            Some(ui.fixed_hint("Enter", if suggests { Path::BarSuggested } else { Path::BarOn })),
-            suggests.then(|| ui.fixed_hint("Tab", Path::BarCopy)),
-            (!state.has_typed).then(|| ui.fixed_hint("Backspace", Path::BarBack)),
-            Some(ui.fixed_hint("Esc", Path::BarMap)),
+            Some(ui.fixed_hint(
+                "Enter",
+                if suggests { GuidedPathText::BarSuggested } else { GuidedPathText::BarContinue },
+            )),
+            suggests.then(|| ui.fixed_hint("Tab", GuidedPathText::BarCopy)),
+            (!state.has_typed).then(|| ui.fixed_hint("Backspace", GuidedPathText::BarBack)),
+            Some(ui.fixed_hint("Esc", GuidedPathText::BarMap)),
             Some(scroll).filter(|_| !suggests || state.has_typed),
         ];
         hints.into_iter().flatten().collect()

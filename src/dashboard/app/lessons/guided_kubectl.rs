@@ -15,7 +15,7 @@ use crate::kernel::Span;
 use crate::narration::number_format;
 use crate::scenario::scalar_types::Duration;
 use crate::texts::Key as _;
-use crate::texts::dashboard::guided_path::Path;
+use crate::texts::dashboard::guided_path::GuidedPathText;
 
 use super::guided_run::WatchPhase;
 use super::{KeyOutcome, LessonContext, Lessons};
@@ -63,7 +63,8 @@ impl Lessons {
     /// The text shown in the empty input line.
     pub(crate) fn placeholder(&self, ui: &UiState) -> Option<String> {
         self.step_commands()?;
-        let line = self.suggested_command().unwrap_or(Path::PromptDone.text(ui.look.lang));
+        let line =
+            self.suggested_command().unwrap_or(GuidedPathText::PromptDone.text(ui.look.lang));
         Some(strip_kubectl_prefix(line).to_owned())
     }
 
@@ -82,7 +83,7 @@ impl Lessons {
         guide.phase = WatchPhase::Finding { plays: false };
         kubectl.open_empty(ui.open_count);
         print_commentary(ui, kubectl, &commands.before);
-        kubectl.print(Role::Faint, Path::TryIt.text(ui.look.lang));
+        kubectl.print(Role::Faint, GuidedPathText::TryIt.text(ui.look.lang));
     }
 
     /// Shows the next paragraph about the commands' output; false if none is left.
@@ -156,19 +157,19 @@ impl Lessons {
                     .parse::<Duration>()
                     .or_else(|_| format!("{}s", span.trim()).parse());
                 let (Ok(Duration(span)), Some(session)) = (span, &mut ui.session) else {
-                    kubectl.print(Role::Warning, Path::SleepHow.text(lang));
+                    kubectl.print(Role::Warning, GuidedPathText::SleepUsage.text(lang));
                     return false;
                 };
                 let span = span.min(session.timeline().end().since(session.now()));
                 session.go_to_time(session.now() + span);
                 let args = [("span", number_format::compact_duration(lang, span))];
-                kubectl.print(Role::Faint, &Path::Slept.fill(lang, &args));
+                kubectl.print(Role::Faint, &GuidedPathText::Slept.fill(lang, &args));
             }
             ("cat" | "ls", name) => {
                 kubectl.echo(line);
                 let manifests = self.guide.iter().flat_map(|guide| &guide.lesson.manifests);
                 let names: Vec<&str> = manifests.map(|(name, _)| name.as_str()).collect();
-                let listed = Path::CatHow.fill(lang, &[("names", names.join(" "))]);
+                let listed = GuidedPathText::CatUsage.fill(lang, &[("names", names.join(" "))]);
                 let text = self.manifest(name.trim()).unwrap_or(listed);
                 kubectl.print(Role::Plain, text.trim_end());
             }

@@ -13,7 +13,7 @@ use crate::dashboard::lesson_card::{CardPlacement, LessonCard, LessonRow, Paragr
 use crate::dashboard::lesson_prose::blocks_to_paragraphs;
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
-use crate::texts::dashboard::guided_path::Path;
+use crate::texts::dashboard::guided_path::GuidedPathText;
 
 use super::Lessons;
 use super::guided_answers::{AnswerForm, AnswerInput};
@@ -21,16 +21,16 @@ use super::guided_path::GuidedPath;
 use super::home_page::{chapter_number, chapter_outlines};
 
 /// The parts of a chapter, in the order of the step indicator.
-const PARTS: [Path; 9] = [
-    Path::PartRead,
-    Path::PartPredict,
-    Path::PartWatch,
-    Path::PartResult,
-    Path::PartExplanation,
-    Path::PartKubectl,
-    Path::PartExercise,
-    Path::PartQuiz,
-    Path::PartSummary,
+const PARTS: [GuidedPathText; 9] = [
+    GuidedPathText::PartRead,
+    GuidedPathText::PartPredict,
+    GuidedPathText::PartWatch,
+    GuidedPathText::PartResult,
+    GuidedPathText::PartExplanation,
+    GuidedPathText::PartKubectl,
+    GuidedPathText::PartExercise,
+    GuidedPathText::PartQuiz,
+    GuidedPathText::PartSummary,
 ];
 
 impl Lessons {
@@ -64,27 +64,34 @@ impl Lessons {
         let count = step_pages.len();
         let selected_page = step_pages.iter().position(|rows| rows.iter().any(|row| row.is_chosen));
         let page = selected_page.unwrap_or(guide.page).min(count.saturating_sub(1));
-        let current =
-            if guide.phase.is_watching() { Path::PartWatch } else { guide.step_label(guide.step) };
-        let mut step_parts: Vec<Path> =
+        let current = if guide.phase.is_watching() {
+            GuidedPathText::PartWatch
+        } else {
+            guide.step_label(guide.step)
+        };
+        let mut step_parts: Vec<GuidedPathText> =
             (0..steps.len()).map(|index| guide.step_label(index)).collect();
         step_parts.extend(
             steps
                 .iter()
                 .any(|step| matches!(step, LessonStep::WatchStep(_)))
-                .then_some(Path::PartWatch),
+                .then_some(GuidedPathText::PartWatch),
         );
         let parts = PARTS.iter().filter(|part| step_parts.contains(part));
         let numbers = [("page", (page + 1).to_string()), ("pages", count.to_string())];
         Some(LessonCard {
-            chapter: Path::Chapter
+            chapter: GuidedPathText::Chapter
                 .fill(lang, &[("number", chapter_number(&guide.lesson.front_matter.id))]),
             title: guide.lesson.front_matter.name(lang).to_owned(),
             parts: parts.map(|part| (part.text(lang).to_owned(), *part == current)).collect(),
             count: format!("{}/{}", guide.step + 1, steps.len()),
             place: card_placement(ui, kubectl, exercises),
             heading: self.card_heading(ui, guide),
-            page: if count > 1 { Path::PageOf.fill(lang, &numbers) } else { String::new() },
+            page: if count > 1 {
+                GuidedPathText::PageOf.fill(lang, &numbers)
+            } else {
+                String::new()
+            },
             rows: step_pages.get_mut(page).map(std::mem::take).unwrap_or_default(),
         })
     }
@@ -103,7 +110,7 @@ impl Lessons {
             return Text::default();
         };
         if guide.phase.is_watching() {
-            return Text::new(Role::Title, Path::Watching.text(lang));
+            return Text::new(Role::Title, GuidedPathText::Watching.text(lang));
         }
         let Some(prediction) = &watch.answers else {
             let (word, session) = (watch.to.as_deref().unwrap_or_default(), ui.session.as_ref());
@@ -115,9 +122,11 @@ impl Lessons {
         };
         let (role, message) = match self.saved_prediction(guide, prediction).zip(prediction.correct)
         {
-            Some((guess, correct)) if guess == correct => (Role::Good, Path::GuessedRight),
-            Some(_) => (Role::Warning, Path::GuessedWrong),
-            None => return Text::new(Role::Title, Path::ResultTitle.text(lang)),
+            Some((guess, correct)) if guess == correct => {
+                (Role::Good, GuidedPathText::GuessedRight)
+            }
+            Some(_) => (Role::Warning, GuidedPathText::GuessedWrong),
+            None => return Text::new(Role::Title, GuidedPathText::ResultTitle.text(lang)),
         };
         Text::state(role, message.text(lang), ui.look.ascii)
     }
@@ -134,20 +143,22 @@ impl Lessons {
             error.map(|error| Paragraph::new(Text::new(Role::Bad, error))).into_iter().collect();
         let is_read = matches!(guide.current(), LessonStep::Read(_));
         if guide.lesson.lang != ui.look.lang && is_read {
-            paragraphs.push(message_paragraph(ui, Role::Warning, Path::Untranslated));
+            paragraphs.push(message_paragraph(ui, Role::Warning, GuidedPathText::Untranslated));
         }
         paragraphs.extend(match guide.current() {
             LessonStep::Read(blocks) => blocks_to_paragraphs(blocks, ui.look.size.0),
             LessonStep::Predict(prediction) => prediction_text(ui, guide, prediction),
             LessonStep::WatchStep(watch) => self.watch_text(ui, guide, watch, place),
             LessonStep::Kubectl(_) if ui.session.is_none() => Vec::new(),
-            LessonStep::Kubectl(_) => vec![message_paragraph(ui, Role::Plain, Path::PromptClosed)],
+            LessonStep::Kubectl(_) => {
+                vec![message_paragraph(ui, Role::Plain, GuidedPathText::PromptClosed)]
+            }
             LessonStep::Exercise(id) => self.exercise_text(ui, exercises, guide, id),
             LessonStep::Question(question) => question_text(ui, guide, question),
             LessonStep::Summary => self.summary_text(ui, exercises, guide),
         });
         if guide.step == 0 && is_read && self.chapter_at_offset(-1).is_none() {
-            paragraphs.push(message_paragraph(ui, Role::Faint, Path::Welcome));
+            paragraphs.push(message_paragraph(ui, Role::Faint, GuidedPathText::Welcome));
         }
         paragraphs
     }
@@ -163,21 +174,22 @@ impl Lessons {
         let Some(prediction) = watch.answers.as_ref().filter(|_| !guide.phase.is_watching()) else {
             return match (guide.phase.is_watching(), watch.passage.is_empty()) {
                 (true, _) => Vec::new(),
-                (false, true) => vec![message_paragraph(ui, Role::Faint, Path::Watched)],
+                (false, true) => vec![message_paragraph(ui, Role::Faint, GuidedPathText::Watched)],
                 (false, false) => blocks_to_paragraphs(&watch.passage, columns),
             };
         };
         let option = |index: Option<usize>| prediction.options.get(index?).map(String::as_str);
         let guess = option(self.saved_prediction(guide, prediction));
-        let guess = guess.unwrap_or(Path::NoGuess.text(ui.look.lang));
-        let mut paragraphs = vec![labeled_value(ui, Path::YourGuess, Role::Plain, guess)];
+        let guess = guess.unwrap_or(GuidedPathText::NoGuess.text(ui.look.lang));
+        let mut paragraphs = vec![labeled_value(ui, GuidedPathText::YourGuess, Role::Plain, guess)];
         paragraphs.push(match option(prediction.correct) {
-            Some(correct) => labeled_value(ui, Path::Outcome, Role::Strong, correct),
-            None => message_paragraph(ui, Role::Plain, Path::CompareYourself).joined(),
+            Some(correct) => labeled_value(ui, GuidedPathText::Outcome, Role::Strong, correct),
+            None => message_paragraph(ui, Role::Plain, GuidedPathText::CompareYourself).joined(),
         });
         let mut question = prediction.question.clone();
         if let Some(ProseBlock::Text(text)) = question.first_mut()
-            && let Some(rest) = text.strip_prefix(Path::PredictLead.text(guide.lesson.lang))
+            && let Some(rest) =
+                text.strip_prefix(GuidedPathText::PredictLead.text(guide.lesson.lang))
         {
             *text = rest.trim_start().to_owned();
         }
@@ -197,23 +209,26 @@ impl Lessons {
         let title = exercise.as_ref().map_or(id, |exercise| &exercise.title).to_owned();
         let args = [&guide.step_number_args()[..], &[("title", title)]].concat();
         let is_incident = exercise.as_ref().is_some_and(|exercise| exercise.incident.is_some());
-        let heading = if is_incident { Path::IncidentOf } else { Path::ExerciseOf };
+        let heading =
+            if is_incident { GuidedPathText::IncidentOf } else { GuidedPathText::ExerciseOf };
         let mut paragraphs =
             vec![Paragraph::new(Text::new(Role::Title, heading.fill(lang, &args)))];
         if let Some(exercise) = &exercise {
             let (role, state) = state_label(exercises.progress().state(id));
             let args = [("minutes", exercise.minutes.to_string()), ("id", id.to_owned())];
-            let details = format!(" · {}", Path::ExerciseAbout.fill(lang, &args));
+            let details = format!(" · {}", GuidedPathText::ExerciseAbout.fill(lang, &args));
             let state = Text::state(role, state.text(lang), ui.look.ascii);
             paragraphs.push(Paragraph::new(state.and(Role::Faint, details)).joined());
             let help = match ui.is_in_browser {
-                true => crate::texts::dashboard::exercise_panel::Task::NeedsInstalled.pair(),
-                false => Path::ExerciseInShell.pair(),
+                true => crate::texts::dashboard::exercise_panel::ExercisePanelText::NeedsInstalled
+                    .pair(),
+                false => GuidedPathText::ExerciseInShell.pair(),
             };
             let shell = || Paragraph::new(Text::plain(help.fill(lang, &args)));
             paragraphs.extend(exercise.program.is_some().then(shell));
             paragraphs.extend(
-                is_incident.then(|| message_paragraph(ui, Role::Plain, Path::IncidentAbout)),
+                is_incident
+                    .then(|| message_paragraph(ui, Role::Plain, GuidedPathText::IncidentAbout)),
             );
         }
         let options = self
@@ -237,9 +252,13 @@ impl Lessons {
     ) -> Vec<Paragraph> {
         let (lang, id) = (ui.look.lang, &guide.lesson.front_matter.id);
         let outline = |id: &str| chapter_outlines().iter().find(|outline| outline.head.id == id);
-        let mut paragraphs = vec![message_paragraph(ui, Role::Title, Path::ChapterDone)];
-        let names =
-            [Path::ColumnLesson, Path::ColumnPrediction, Path::ColumnExercises, Path::ColumnQuiz];
+        let mut paragraphs = vec![message_paragraph(ui, Role::Title, GuidedPathText::ChapterDone)];
+        let names = [
+            GuidedPathText::ColumnLesson,
+            GuidedPathText::ColumnPrediction,
+            GuidedPathText::ColumnExercises,
+            GuidedPathText::ColumnQuiz,
+        ];
         let cells = outline(id)
             .map(|outline| self.progress_cells(ui, exercises, outline))
             .unwrap_or_default();
@@ -251,14 +270,14 @@ impl Lessons {
                 ..labeled_value(ui, name, Role::Plain, "")
             });
         }
-        paragraphs.push(message_paragraph(ui, Role::Faint, Path::Revisit));
+        paragraphs.push(message_paragraph(ui, Role::Faint, GuidedPathText::Revisit));
         if let Some(next) = self.chapter_at_offset(1).and_then(outline) {
-            let next = Path::NextChapter.fill(lang, &[("title", next.title(lang))]);
+            let next = GuidedPathText::NextChapter.fill(lang, &[("title", next.title(lang))]);
             paragraphs.push(Paragraph::new(Text::new(Role::Strong, next)));
         } else {
-            paragraphs.push(message_paragraph(ui, Role::Title, Path::CourseDone));
+            paragraphs.push(message_paragraph(ui, Role::Title, GuidedPathText::CourseDone));
             paragraphs.push(Paragraph::new(Text::plain(self.course_totals(ui, exercises))));
-            paragraphs.push(message_paragraph(ui, Role::Plain, Path::AfterCourse));
+            paragraphs.push(message_paragraph(ui, Role::Plain, GuidedPathText::AfterCourse));
         }
         paragraphs
     }
@@ -274,7 +293,7 @@ fn card_placement(ui: &UiState, kubectl: &KubectlPrompt, exercises: &Exercises) 
     }
 }
 
-fn message_paragraph(ui: &UiState, role: Role, text: Path) -> Paragraph {
+fn message_paragraph(ui: &UiState, role: Role, text: GuidedPathText) -> Paragraph {
     Paragraph::new(Text::new(role, ui.words().text(text)))
 }
 
@@ -302,16 +321,17 @@ fn option_paragraphs(
         Paragraph { lead, text, is_joined: index > 0, is_chosen, ..Paragraph::default() }
     };
     let help = match input {
-        AnswerInput::SingleChoice => Path::ChooseOne,
-        AnswerInput::MultipleChoice => Path::ChooseSeveral,
-        AnswerInput::Order => Path::ChooseOrder,
-        AnswerInput::Number => Path::TypeNumber,
-        AnswerInput::Word => Path::TypeWord,
+        AnswerInput::SingleChoice => GuidedPathText::ChooseOne,
+        AnswerInput::MultipleChoice => GuidedPathText::ChooseSeveral,
+        AnswerInput::Order => GuidedPathText::ChooseOrder,
+        AnswerInput::Number => GuidedPathText::TypeNumber,
+        AnswerInput::Word => GuidedPathText::TypeWord,
     };
     let mut paragraphs: Vec<Paragraph> = options.iter().enumerate().map(option).collect();
     paragraphs.push(message_paragraph(ui, Role::Faint, help));
     paragraphs.extend(
-        form.is_warned.then(|| message_paragraph(ui, Role::Warning, Path::Unanswered).joined()),
+        form.is_warned
+            .then(|| message_paragraph(ui, Role::Warning, GuidedPathText::Unanswered).joined()),
     );
     paragraphs
 }
@@ -344,7 +364,7 @@ fn prediction_text(ui: &UiState, guide: &GuidedPath, prediction: &Prediction) ->
 }
 
 /// Renders a label and a value, aligned in columns.
-fn labeled_value(ui: &UiState, name: Path, role: Role, value: &str) -> Paragraph {
+fn labeled_value(ui: &UiState, name: GuidedPathText, role: Role, value: &str) -> Paragraph {
     let lead = Text::new(Role::Faint, format!("{:<13}", format!("{}:", name.text(ui.look.lang))));
     Paragraph { lead, ..Paragraph::new(Text::new(role, value)) }.joined()
 }
@@ -352,7 +372,8 @@ fn labeled_value(ui: &UiState, name: Path, role: Role, value: &str) -> Paragraph
 fn question_text(ui: &UiState, guide: &GuidedPath, question: &Quiz) -> Vec<Paragraph> {
     let (lang, input, options) =
         (ui.look.lang, AnswerInput::for_question(question), question.options());
-    let number = Text::new(Role::Title, Path::QuestionOf.fill(lang, &guide.step_number_args()));
+    let number =
+        Text::new(Role::Title, GuidedPathText::QuestionOf.fill(lang, &guide.step_number_args()));
     let ask = Text::new(Role::Strong, question.ask.as_str());
     let mut paragraphs = vec![Paragraph::new(number), Paragraph::new(ask)];
     let Some(answer) = &guide.form.submitted else {
@@ -363,19 +384,24 @@ fn question_text(ui: &UiState, guide: &GuidedPath, question: &Quiz) -> Vec<Parag
         return [paragraphs, option_paragraphs(ui, &guide.form, input, &options)].concat();
     };
     let (role, verdict) = match (answer.is_empty(), question.accepts(answer)) {
-        (true, _) => (Role::Waiting, Path::Passed),
-        (false, true) => (Role::Good, Path::Right),
-        (false, false) => (Role::Bad, Path::Wrong),
+        (true, _) => (Role::Waiting, GuidedPathText::Passed),
+        (false, true) => (Role::Good, GuidedPathText::Right),
+        (false, false) => (Role::Bad, GuidedPathText::Wrong),
     };
     paragraphs.push(Paragraph::new(Text::state(role, verdict.text(lang), ui.look.ascii)));
-    if verdict == Path::Wrong {
+    if verdict == GuidedPathText::Wrong {
         let option = |number: &str| options.get(number.parse::<usize>().ok()?.checked_sub(1)?);
         let chosen: Vec<&str> = answer.split(',').filter_map(option).map(String::as_str).collect();
         let chosen = chosen.join(if input == AnswerInput::Order { " → " } else { "; " });
         let answer_text = if input.is_text_input() { answer } else { &chosen };
-        paragraphs.push(labeled_value(ui, Path::YourAnswer, Role::Plain, answer_text));
+        paragraphs.push(labeled_value(ui, GuidedPathText::YourAnswer, Role::Plain, answer_text));
     }
-    paragraphs.push(labeled_value(ui, Path::RightAnswer, Role::Strong, &question.solution(lang)));
+    paragraphs.push(labeled_value(
+        ui,
+        GuidedPathText::RightAnswer,
+        Role::Strong,
+        &question.solution(lang),
+    ));
     let notes = question.notes(answer).into_iter().map(|note| Text::new(Role::Warning, note));
     paragraphs.extend(notes.chain([Text::plain(question.why.as_str())]).map(Paragraph::new));
     paragraphs

@@ -11,7 +11,7 @@ use crate::dashboard::app::prompt_actions::MenuAction;
 use crate::dashboard::app::prompt_overlay::{MenuItem, PromptKind};
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::dashboard::guided_path::Path;
+use crate::texts::dashboard::guided_path::GuidedPathText;
 use crate::texts::{Key as _, Lang};
 
 use super::guided_answers::AnswerForm;
@@ -57,7 +57,7 @@ impl GuidedPath {
     }
 
     /// The label of a step in the step indicator.
-    pub(super) fn step_label(&self, index: usize) -> Path {
+    pub(super) fn step_label(&self, index: usize) -> GuidedPathText {
         let before = self.lesson.steps.iter().take(index).rev();
         let mut answered = before.filter_map(|step| match step {
             LessonStep::Predict(_) => Some(false),
@@ -70,17 +70,19 @@ impl GuidedPath {
         });
         let is_answered = answered.next() == Some(true);
         match self.lesson.steps.get(index) {
-            Some(LessonStep::WatchStep(watch)) if watch.answers.is_some() => Path::PartResult,
-            Some(LessonStep::Read(_) | LessonStep::WatchStep(_)) if is_answered => {
-                Path::PartExplanation
+            Some(LessonStep::WatchStep(watch)) if watch.answers.is_some() => {
+                GuidedPathText::PartResult
             }
-            Some(LessonStep::Read(_)) => Path::PartRead,
-            Some(LessonStep::WatchStep(_)) => Path::PartWatch,
-            Some(LessonStep::Predict(_)) => Path::PartPredict,
-            Some(LessonStep::Kubectl(_)) => Path::PartKubectl,
-            Some(LessonStep::Exercise(_)) => Path::PartExercise,
-            Some(LessonStep::Question(_)) => Path::PartQuiz,
-            Some(LessonStep::Summary) | None => Path::PartSummary,
+            Some(LessonStep::Read(_) | LessonStep::WatchStep(_)) if is_answered => {
+                GuidedPathText::PartExplanation
+            }
+            Some(LessonStep::Read(_)) => GuidedPathText::PartRead,
+            Some(LessonStep::WatchStep(_)) => GuidedPathText::PartWatch,
+            Some(LessonStep::Predict(_)) => GuidedPathText::PartPredict,
+            Some(LessonStep::Kubectl(_)) => GuidedPathText::PartKubectl,
+            Some(LessonStep::Exercise(_)) => GuidedPathText::PartExercise,
+            Some(LessonStep::Question(_)) => GuidedPathText::PartQuiz,
+            Some(LessonStep::Summary) | None => GuidedPathText::PartSummary,
         }
     }
 
@@ -137,7 +139,7 @@ impl Lessons {
         direction: EntryDirection,
     ) {
         let lang = cx.ui.look.lang;
-        let missing = || Err(Path::NoChapter.fill(lang, &[("id", id)]));
+        let missing = || Err(GuidedPathText::NoChapter.fill(lang, &[("id", id)]));
         match load_lesson(id, lang).unwrap_or_else(missing) {
             Ok(lesson) => {
                 self.close_step(cx);
@@ -245,7 +247,7 @@ impl Lessons {
     pub(super) fn next_step(&mut self, cx: &mut LessonContext<'_>) {
         let Some(guide) = &self.guide else { return };
         let is_text = |index| {
-            ![Path::PartExercise, Path::PartQuiz, Path::PartSummary]
+            ![GuidedPathText::PartExercise, GuidedPathText::PartQuiz, GuidedPathText::PartSummary]
                 .contains(&guide.step_label(index))
         };
         let step = guide.step;
@@ -323,7 +325,7 @@ impl Lessons {
         };
         let (items, current) =
             (guide.lesson.steps.iter().enumerate().map(item).collect(), guide.step);
-        ui.open_prompt_with_title(PromptKind::Menu, Path::Steps.text(lang), None, items);
+        ui.open_prompt_with_title(PromptKind::Menu, GuidedPathText::Steps.text(lang), None, items);
         if let Some(overlay) = &mut ui.overlay {
             overlay.selected = Some(current);
         }
@@ -367,8 +369,8 @@ fn step_headings(lesson: &Lesson, reached: usize, lang: Lang) -> Vec<String> {
             && *level != FILE_NAME_LEVEL
         {
             let is_hidden = std::mem::take(&mut is_answer);
-            current =
-                if is_hidden { Path::AfterPrediction.text(lang) } else { heading }.replace('`', "");
+            current = if is_hidden { GuidedPathText::AfterPrediction.text(lang) } else { heading }
+                .replace('`', "");
         }
         current.clone()
     };

@@ -12,7 +12,7 @@ use crate::dashboard::screen_model::Focus;
 use crate::kernel::{SimTime, Span};
 use crate::scenario::scalar_types::Duration;
 use crate::texts::Key as _;
-use crate::texts::dashboard::guided_path::Path;
+use crate::texts::dashboard::guided_path::GuidedPathText;
 
 use super::Lessons;
 use super::guided_path::EntryDirection;
@@ -108,7 +108,7 @@ impl Lessons {
             }
             (Err(error), Some(guide)) => {
                 let first = error.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
-                guide.error = Some(Path::NoRun.fill(ui.look.lang, &[("why", first)]));
+                guide.error = Some(GuidedPathText::NoRun.fill(ui.look.lang, &[("why", first)]));
             }
             (Err(_), None) => {}
         }

@@ -11,8 +11,8 @@ use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::{
     Block, Column, Page, PageRow, Role, SizeTier, Table, Target, Text,
 };
-use crate::texts::dashboard::general::Say;
-use crate::texts::dashboard::guided_path::Path;
+use crate::texts::dashboard::general::DashboardText;
+use crate::texts::dashboard::guided_path::GuidedPathText;
 use crate::texts::{Key as _, Lang};
 
 use super::Lessons;
@@ -52,33 +52,33 @@ impl Lessons {
         let lessons = Table {
             columns: vec![
                 Column { right: true, ..column("", SizeTier::Small, 2, 0) },
-                column(Say::HomeLesson.text(lang), SizeTier::Small, 24, 1),
-                column(Path::ColumnLesson.text(lang), SizeTier::Small, 5, 0),
-                column(Path::ColumnPrediction.text(lang), SizeTier::Normal, 5, 0),
-                column(Path::ColumnExercises.text(lang), SizeTier::Small, 5, 0),
-                column(Path::ColumnIncidents.text(lang), SizeTier::Normal, 5, 0),
-                column(Path::ColumnQuiz.text(lang), SizeTier::Small, 5, 0),
-                column(Say::HomeMinutes.text(lang), SizeTier::Wide, 6, 0),
-                column(Say::HomeScenario.text(lang), SizeTier::Wide, 16, 0),
+                column(DashboardText::HomeLesson.text(lang), SizeTier::Small, 24, 1),
+                column(GuidedPathText::ColumnLesson.text(lang), SizeTier::Small, 5, 0),
+                column(GuidedPathText::ColumnPrediction.text(lang), SizeTier::Normal, 5, 0),
+                column(GuidedPathText::ColumnExercises.text(lang), SizeTier::Small, 5, 0),
+                column(GuidedPathText::ColumnIncidents.text(lang), SizeTier::Normal, 5, 0),
+                column(GuidedPathText::ColumnQuiz.text(lang), SizeTier::Small, 5, 0),
+                column(DashboardText::HomeMinutes.text(lang), SizeTier::Wide, 6, 0),
+                column(DashboardText::HomeScenario.text(lang), SizeTier::Wide, 16, 0),
             ],
             rows: self.lesson_rows(ui, exercises),
             empty: String::new(),
         };
         let scenarios = Table {
             columns: vec![
-                column(Say::HomeName.text(lang), SizeTier::Small, 20, 0),
-                column(Say::HomeTitle.text(lang), SizeTier::Small, 20, 1),
+                column(DashboardText::HomeName.text(lang), SizeTier::Small, 20, 0),
+                column(DashboardText::HomeTitle.text(lang), SizeTier::Small, 20, 1),
             ],
             rows: scenario_rows(ui.look.lang),
             empty: String::new(),
         };
-        let intro = ui.words().text(Say::HomeIntro);
+        let intro = ui.words().text(DashboardText::HomeIntro);
         Page {
-            title: Text::plain(Say::HomeTop.text(lang)),
+            title: Text::plain(DashboardText::HomeTop.text(lang)),
             blocks: vec![
-                Block::Prose(vec![Text::new(Role::Faint, Path::Overview.text(lang))]),
+                Block::Prose(vec![Text::new(Role::Faint, GuidedPathText::Overview.text(lang))]),
                 Block::Table(lessons),
-                Block::Heading(Text::new(Role::Title, Say::HomeScenarios.text(lang))),
+                Block::Heading(Text::new(Role::Title, DashboardText::HomeScenarios.text(lang))),
                 Block::Prose(vec![Text::plain(intro)]),
                 Block::Table(scenarios),
                 Block::Prose(draft_chapters_note(ui)),
@@ -120,9 +120,9 @@ impl Lessons {
         let (lang, ascii, empty) = (ui.look.lang, ui.look.ascii, ChapterRecord::default());
         let record = self.lessons.chapters.get(&outline.head.id).unwrap_or(&empty);
         let lesson = match (record.is_read, record.reached) {
-            (true, _) => Text::state(Role::Good, Path::Read.text(lang), ascii),
+            (true, _) => Text::state(Role::Good, GuidedPathText::Read.text(lang), ascii),
             (false, 0) => Text::new(Role::Waiting, Role::Waiting.sign(ascii).unwrap_or_default()),
-            (false, _) => Text::state(Role::Starting, Path::Begun.text(lang), ascii),
+            (false, _) => Text::state(Role::Starting, GuidedPathText::Started.text(lang), ascii),
         };
         let guesses = outline.predictions.iter().fold(Text::default(), |text, name| {
             match record.predictions.get(name) {
@@ -168,7 +168,7 @@ impl Lessons {
         };
         let args =
             [("exercises", total(|[score, _]| score)), ("questions", total(|[_, score]| score))];
-        Path::CourseTotals.fill(ui.look.lang, &args)
+        GuidedPathText::CourseTotals.fill(ui.look.lang, &args)
     }
 
     /// The chapter where the learner left off, or else the first chapter with an unfinished exercise.
@@ -190,7 +190,7 @@ fn draft_chapters_note(ui: &UiState) -> Vec<Text> {
     if titles.is_empty() {
         return Vec::new();
     }
-    let text = Say::HomeDrafts.fill(ui.look.lang, &[("chapters", titles.join(" · "))]);
+    let text = DashboardText::HomeDrafts.fill(ui.look.lang, &[("chapters", titles.join(" · "))]);
     vec![Text::new(Role::Faint, text)]
 }
 

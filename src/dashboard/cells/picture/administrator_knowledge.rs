@@ -4,7 +4,7 @@ use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{AdministratorView, ClusterPicture, MachineKnowledge, NodeView};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 use super::machine_with_pods::CellRect;
@@ -15,7 +15,7 @@ pub(super) fn draw_administrator(
     y: usize,
     person: &AdministratorView,
 ) {
-    let name = format!(" {} ", Label::Person.text(canvas.lang));
+    let name = format!(" {} ", PictureLabel::Person.text(canvas.lang));
     let total_width =
         (width(&person.does) + 6).clamp(width(&name) + 6, canvas.width().saturating_sub(4));
     let x = canvas.width().saturating_sub(total_width) / 2;
@@ -44,7 +44,7 @@ pub(super) fn draw_knowledge_band(
 ) {
     let total_width = canvas.width();
     canvas.fill((2, y), (total_width.saturating_sub(4), 3), Tint::Band);
-    let left = canvas.draw_text(4, y, Label::Known.text(canvas.lang), Tint::Quiet) + 3;
+    let left = canvas.draw_text(4, y, PictureLabel::Known.text(canvas.lang), Tint::Quiet) + 3;
     if !framed {
         let available_width = total_width.saturating_sub(left + 4);
         let text_width = width(&person.does).min(available_width);

@@ -6,7 +6,7 @@ use crate::dashboard::picture::{
 };
 use crate::kernel::Span;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 use super::machine_with_pods::CellRect;
@@ -31,7 +31,7 @@ pub(super) fn draw_connections(
     }
     let row = if queue { top } else { (top + 1).min(bottom - 1) };
     for (from, to) in partitioned_ranges(cluster, rects) {
-        let label = Label::Cut.text(canvas.lang);
+        let label = PictureLabel::Cut.text(canvas.lang);
         canvas.draw_barrier((from.x, row), to.x + to.width - from.x, "✂", label);
     }
     draw_pending_pods(canvas, bottom, (cluster.queue, &cluster.waiting), rects);
@@ -167,14 +167,15 @@ fn draw_pending_pods(
         canvas.add_target((x, bottom - 2), (tile, 1), &pod.target);
     }
     if visible < total {
-        let more = Label::MorePods.fill(canvas.lang, &[("count", (total - visible).to_string())]);
+        let more =
+            PictureLabel::MorePods.fill(canvas.lang, &[("count", (total - visible).to_string())]);
         canvas.draw_text(start + length, bottom - 2, &more, Tint::Text);
     }
     let reason = pods.iter().map(|pod| pod.lack).find(|reason| *reason != PendingReason::Look);
     let key = match reason.unwrap_or(pod.lack) {
         PendingReason::Look => return,
-        PendingReason::Cpu | PendingReason::Memory => Label::NoFit,
-        PendingReason::Match => Label::NoMatch,
+        PendingReason::Cpu | PendingReason::Memory => PictureLabel::NoFit,
+        PendingReason::Match => PictureLabel::NoMatch,
     };
     canvas.draw_barrier((left, bottom - 1), right - left, "▼", key.text(canvas.lang));
 }

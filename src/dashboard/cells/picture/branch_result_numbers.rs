@@ -5,7 +5,7 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{BranchComparison, WorkloadAvailability};
 use crate::kernel::SimTime;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::compare::Fate as W;
+use crate::texts::dashboard::views::compare::BranchOutcomeText as W;
 use crate::texts::{Key as _, Lang};
 
 use super::canvas::PictureCanvas;

@@ -10,8 +10,8 @@ use crate::dashboard::screen_model::TimelineStrip;
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
-use crate::texts::dashboard::views::compare::Fate as W;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::texts::dashboard::views::compare::BranchOutcomeText as W;
 
 use super::branch_result_numbers::{draw_result_table, result_rows};
 use super::canvas::PictureCanvas;
@@ -126,7 +126,7 @@ fn draw_branch(
     if layout.losses {
         let lost = number_format::count(canvas.lang, side.lost);
         let tint = if side.lost > 0 { Tint::Lost } else { Tint::Quiet };
-        let text = Label::Lost.fill(canvas.lang, &[("count", lost)]);
+        let text = PictureLabel::Lost.fill(canvas.lang, &[("count", lost)]);
         canvas.draw_text(4, row, &text, tint);
         let columns = time_axis::peaks_per_column(layout.track, (&layout.strip, &side.seconds));
         let max = side.seconds.iter().map(|counts| counts.all()).max().unwrap_or(0);

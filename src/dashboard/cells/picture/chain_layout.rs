@@ -6,7 +6,7 @@ use crate::dashboard::picture::{
     Chain, Chains, ClusterPicture, ElementState, LayerKind, MachineFault, Tile, WireState,
 };
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::MAX_DETAILED_MACHINES;
 use super::canvas::PictureCanvas;
@@ -90,7 +90,7 @@ pub(super) fn draw_chains(
         y += rows + gap;
     }
     if hidden > 0 {
-        let more = Label::MorePods.fill(canvas.lang, &[("count", hidden.to_string())]);
+        let more = PictureLabel::MorePods.fill(canvas.lang, &[("count", hidden.to_string())]);
         canvas.draw_text(columns.card.0, bottom.saturating_sub(1), &more, Tint::Quiet);
     }
 }
@@ -124,7 +124,9 @@ fn draw_node_band(
                 Some((status.note.as_str(), state_tint(status.state, Tint::Quiet)))
             }
             (None, Some(label)) => Some((label.text(canvas.lang), tint)),
-            (None, None) => host.cordoned.then(|| (Label::Cordoned.text(canvas.lang), Tint::Quiet)),
+            (None, None) => {
+                host.cordoned.then(|| (PictureLabel::Cordoned.text(canvas.lang), Tint::Quiet))
+            }
         };
         if let Some((note, tint)) = note {
             canvas.draw_text(x + 2, top + 1, &truncate(note, width - 2), tint);
@@ -228,7 +230,7 @@ fn draw_hidden_count(canvas: &mut PictureCanvas<'_>, (x, y): (usize, usize), cou
     canvas.draw_text(
         x,
         y,
-        &Label::MorePods.fill(canvas.lang, &[("count", count.to_string())]),
+        &PictureLabel::MorePods.fill(canvas.lang, &[("count", count.to_string())]),
         Tint::Quiet,
     );
 }

@@ -5,7 +5,7 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{Formula, FormulaTerm, MetricsChart, Plot, PlotKind};
 use crate::dashboard::screen_model::TimelineStrip;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::ChartWords as W;
+use crate::texts::dashboard::views::chart::ChartLabel as W;
 
 use super::canvas::PictureCanvas;
 use super::chart_plot::{self, TimeScale};

@@ -5,7 +5,7 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{Plot, PlotKind};
 use crate::kernel::SimTime;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::ChartWords as W;
+use crate::texts::dashboard::views::chart::ChartLabel as W;
 
 use super::canvas::PictureCanvas;
 

@@ -8,7 +8,7 @@ use crate::dashboard::picture::{
     PendingReason, PodStartup, StartupStep, WriteOutage,
 };
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 
 use super::MAX_DETAILED_MACHINES;
@@ -201,7 +201,7 @@ fn draw_kubelet_connection(
                 (rect.x, rect.y - 1),
                 rect.width,
                 fault_icon(MachineFault::Cut),
-                Label::Cut.text(canvas.lang),
+                PictureLabel::Cut.text(canvas.lang),
             );
         }
     }

@@ -6,7 +6,7 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClusterPicture, MachineFault, NodeView, ReportedStatus, ZoneView};
 use crate::narration::number_format;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 use super::medium_cluster_layout::draw_pending_count;
@@ -75,7 +75,7 @@ fn draw_zone_header(
     if unknown > 0 {
         let args = [("count", number_format::count(lang, unknown))];
         let full = format!("{} Unknown", args[0].1);
-        let short = Label::GivenUp.fill(lang, &args);
+        let short = PictureLabel::GivenUp.fill(lang, &args);
         let text = if width(&full) <= available_width { full } else { short };
         canvas.draw_text(x, y + 1, &text, Tint::Wait);
     }
@@ -90,7 +90,7 @@ fn draw_zone_connection(
 ) {
     let cut = zone.nodes.iter().filter(|node| node.fault == Some(MachineFault::Cut)).count();
     if cut * 2 > zone.nodes.len() {
-        canvas.draw_barrier((x, y), available_width, "✂", Label::Cut.text(canvas.lang));
+        canvas.draw_barrier((x, y), available_width, "✂", PictureLabel::Cut.text(canvas.lang));
     } else {
         canvas.draw_text(x + available_width / 2, y, "│", Tint::Rest);
         canvas.draw_text(x + available_width / 2, y + 1, "│", Tint::Rest);

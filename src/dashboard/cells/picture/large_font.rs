@@ -3,7 +3,7 @@
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{MachineFault, NodeView, PodDisplayState, ReportedStatus};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Large;
+use crate::texts::dashboard::views::cluster_picture::LargeStatusLabel;
 
 use super::canvas::PictureCanvas;
 use super::machine_with_pods::CellRect;
@@ -59,27 +59,33 @@ fn render_word(word: &str) -> Option<[String; 3]> {
 pub(super) fn draw_large_status(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeView) {
     let has = |state: PodDisplayState| node.pods.iter().any(|pod| pod.look == state);
     let (key, tint) = match (node.fault, node.belief) {
-        (Some(MachineFault::Dead), _) if node.was_shut_down => (Large::Off, Tint::Lost),
-        (Some(MachineFault::Dead), _) => (Large::Dead, Tint::Lost),
-        (Some(MachineFault::Frozen), _) => (Large::Frozen, Tint::Wait),
-        (Some(MachineFault::Cut), _) => (Large::Cut, Tint::Wait),
+        (Some(MachineFault::Dead), _) if node.was_shut_down => (LargeStatusLabel::Off, Tint::Lost),
+        (Some(MachineFault::Dead), _) => (LargeStatusLabel::Dead, Tint::Lost),
+        (Some(MachineFault::Frozen), _) => (LargeStatusLabel::Frozen, Tint::Wait),
+        (Some(MachineFault::Cut), _) => (LargeStatusLabel::Cut, Tint::Wait),
         (Some(MachineFault::KubeletFrozen | MachineFault::KubeletDead), _) => {
-            (Large::Silent, Tint::Wait)
+            (LargeStatusLabel::Silent, Tint::Wait)
         }
         (Some(MachineFault::RuntimeDead | MachineFault::ProxyDead), _) => {
-            (Large::Broken, Tint::Wait)
+            (LargeStatusLabel::Broken, Tint::Wait)
         }
-        (None, ReportedStatus::Ready) if node.pressure.is_some() => (Large::Pressed, Tint::Wait),
-        (None, ReportedStatus::Ready) if has(PodDisplayState::Broken) => (Large::Fails, Tint::Wait),
-        (None, ReportedStatus::Ready) if has(PodDisplayState::Full) => (Large::Busy, Tint::Wait),
-        (None, ReportedStatus::Ready) => (Large::Ready, Tint::Text),
+        (None, ReportedStatus::Ready) if node.pressure.is_some() => {
+            (LargeStatusLabel::Pressed, Tint::Wait)
+        }
+        (None, ReportedStatus::Ready) if has(PodDisplayState::Broken) => {
+            (LargeStatusLabel::Fails, Tint::Wait)
+        }
+        (None, ReportedStatus::Ready) if has(PodDisplayState::Full) => {
+            (LargeStatusLabel::Busy, Tint::Wait)
+        }
+        (None, ReportedStatus::Ready) => (LargeStatusLabel::Ready, Tint::Text),
         (
             None,
             ReportedStatus::NotReady
             | ReportedStatus::Unknown
             | ReportedStatus::Nothing
             | ReportedStatus::Deleted,
-        ) => (Large::Waits, Tint::Quiet),
+        ) => (LargeStatusLabel::Waits, Tint::Quiet),
     };
     let word = key.text(canvas.lang);
     let word_width = word.chars().count() * 4 - 1;
@@ -120,7 +126,7 @@ mod tests {
 
     #[test]
     fn all_status_words_have_glyphs_and_fit_a_machine() {
-        for word in Large::ALL.iter().flat_map(|key| [key.pair().tr, key.pair().en]) {
+        for word in LargeStatusLabel::ALL.iter().flat_map(|key| [key.pair().tr, key.pair().en]) {
             let rows = render_word(word).unwrap_or_else(|| panic!("{word}: a letter is missing"));
             assert!(rows.iter().all(|row| row.chars().count() <= 24), "{word}");
         }

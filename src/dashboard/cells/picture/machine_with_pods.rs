@@ -8,7 +8,7 @@ use crate::dashboard::picture::{
     ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, PodView, TimeoutKind,
 };
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 
@@ -60,7 +60,7 @@ pub(super) fn draw_machine(
         canvas.draw_text(
             end,
             rect.y,
-            &format!("{} ", Label::Cordoned.text(canvas.lang)),
+            &format!("{} ", PictureLabel::Cordoned.text(canvas.lang)),
             Tint::Quiet,
         );
     }
@@ -82,7 +82,7 @@ pub(super) fn draw_machine(
     // An overloaded pod is queueing requests.
     if let Some(pod) = node.pods.iter().find(|pod| !down && pod.look == PodDisplayState::Full) {
         // Name the pod, since the machine itself may have spare capacity.
-        let key = if pod.lags { Label::SlowOf } else { Label::FullOf };
+        let key = if pod.lags { PictureLabel::SlowOf } else { PictureLabel::FullOf };
         let word = |name: &str| key.fill(canvas.lang, &[("name", name)]);
         let available_width = rect.width.saturating_sub(width(&word("")) + 4);
         let word = word(&truncate(&pod.name, available_width.max(1)));
@@ -137,7 +137,7 @@ fn draw_pods(
     }
     let hidden = pods.len() - groups.iter().map(|(_, count)| count).sum::<usize>();
     if hidden > 0 {
-        let more = Label::MorePods.fill(canvas.lang, &[("count", hidden.to_string())]);
+        let more = PictureLabel::MorePods.fill(canvas.lang, &[("count", hidden.to_string())]);
         // Draw the count on the border, so that it does not displace a pod.
         canvas.draw_text(rect.x + 1, rect.y + rect.height - 1, &format!(" {more} "), Tint::Quiet);
     }

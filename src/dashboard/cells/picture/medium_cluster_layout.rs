@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
 };
 use crate::narration::number_format;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::administrator_knowledge;
 use super::api_server_connections::fault_icon;
@@ -94,7 +94,7 @@ pub(super) fn draw_status_summary(
         (ReportedStatus::Ready, "Ready", Tint::Text),
         (ReportedStatus::NotReady, "NotReady", Tint::Text),
         (ReportedStatus::Unknown, "Unknown", Tint::Wait),
-        (ReportedStatus::Deleted, Label::Deleted.text(canvas.lang), Tint::Wait),
+        (ReportedStatus::Deleted, PictureLabel::Deleted.text(canvas.lang), Tint::Wait),
     ];
     for (status, label, tint) in states {
         let count = count(status);
@@ -104,7 +104,7 @@ pub(super) fn draw_status_summary(
     }
     let cordoned = cluster.nodes().filter(|node| node.cordoned).count();
     if cordoned > 0 {
-        let label = Label::Cordoned.text(canvas.lang);
+        let label = PictureLabel::Cordoned.text(canvas.lang);
         x = canvas.draw_text(x, y, &format!("{CORDONED_ICON} {cordoned} {label}"), Tint::Text) + 3;
     }
     let x = draw_pending_count(canvas, (x, y), cluster);
@@ -137,9 +137,9 @@ pub(super) fn draw_pending_count(
     let reason =
         cluster.waiting.iter().map(|pod| pod.lack).find(|reason| *reason != PendingReason::Look);
     let key = match reason.unwrap_or(first.lack) {
-        PendingReason::Look => Label::NotPlaced,
-        PendingReason::Cpu | PendingReason::Memory => Label::NoFit,
-        PendingReason::Match => Label::NoMatch,
+        PendingReason::Look => PictureLabel::NotPlaced,
+        PendingReason::Cpu | PendingReason::Memory => PictureLabel::NoFit,
+        PendingReason::Match => PictureLabel::NoMatch,
     };
     let count = number_format::count(canvas.lang, u64::try_from(cluster.queue).unwrap_or(u64::MAX));
     let text = format!(" ○ {count} pod: {} ", key.text(canvas.lang));
@@ -297,7 +297,7 @@ fn draw_as_squares(
         let severed = !zone.nodes.is_empty() && zone.nodes.iter().all(is_cut);
         if severed {
             let width = (zone.nodes.len().min(per_row) * 2).max(16);
-            canvas.draw_barrier((left - 1, y), width, "✂", Label::Cut.text(canvas.lang));
+            canvas.draw_barrier((left - 1, y), width, "✂", PictureLabel::Cut.text(canvas.lang));
             y += 1;
         }
         draw_zone_name(canvas, y, left, zone);

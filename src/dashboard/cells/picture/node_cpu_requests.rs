@@ -6,7 +6,7 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::NodeView;
 use crate::narration::number_format;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 use super::machine_with_pods::CellRect;
@@ -26,7 +26,7 @@ pub(super) fn draw_cpu_requests(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
         let (x, y) = position(row * width);
         canvas.draw_text(x, y, &free, Tint::Quiet);
         if top == 2 && rows * 1_000 == capacity {
-            let core = Label::Core.fill(canvas.lang, &[("number", (row + 1).to_string())]);
+            let core = PictureLabel::Core.fill(canvas.lang, &[("number", (row + 1).to_string())]);
             canvas.draw_text(x + 1, y - 1, &truncate(&core, width - 1), Tint::Quiet);
         }
     }
@@ -66,7 +66,7 @@ fn draw_cpu_caption(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeV
     // A cordoned node's label fills the name row, so the caption goes at the bottom.
     let (y, taken) =
         if node.cordoned { (rect.y + rect.height - 1, 2) } else { (rect.y, width(&node.name) + 4) };
-    let captions = [Label::CoresFree, Label::CpuFree, Label::Cpu];
+    let captions = [PictureLabel::CoresFree, PictureLabel::CpuFree, PictureLabel::Cpu];
     let captions = captions.map(|key| format!("{} ", key.fill(lang, &free)));
     let fits = captions.iter().find(|text| taken + width(text) < rect.width);
     match fits {

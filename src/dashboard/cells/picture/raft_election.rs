@@ -6,7 +6,7 @@ use crate::dashboard::picture::{
     ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, EtcdMemberState,
 };
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 use super::view_frame::PictureBounds;
@@ -66,8 +66,8 @@ pub(super) fn draw_election(
     }
     let far = election.messages.iter().filter(|message| !is_adjacent(message));
     let used = draw_distant_messages(canvas, (frame.top + height, frame.bottom), row, far);
-    for (row, key) in
-        (used.max(frame.top + height + 1) + 1..frame.bottom).zip([Label::Rule1, Label::Rule2])
+    for (row, key) in (used.max(frame.top + height + 1) + 1..frame.bottom)
+        .zip([PictureLabel::Rule1, PictureLabel::Rule2])
     {
         let text = key.text(canvas.lang);
         if width(text) + 4 <= canvas.width() {
@@ -104,19 +104,19 @@ fn draw_member(
     canvas.draw_text(start, y, &name, if down { tint } else { Tint::Text });
     canvas.add_target((start + 1, y), (width(name.trim()), 1), &member.target);
     if member.is_cut {
-        canvas.draw_barrier((x, y + 1), box_width, "✂", Label::Cut.text(lang));
+        canvas.draw_barrier((x, y + 1), box_width, "✂", PictureLabel::Cut.text(lang));
     }
     let key = match member.standing {
-        EtcdMemberState::Leader => Label::Leader,
-        _ if member.led && available_width > width(Label::OldLeader.text(lang)) + 1 => {
-            Label::OldLeader
+        EtcdMemberState::Leader => PictureLabel::Leader,
+        _ if member.led && available_width > width(PictureLabel::OldLeader.text(lang)) + 1 => {
+            PictureLabel::OldLeader
         }
-        EtcdMemberState::Follower => Label::Follower,
-        EtcdMemberState::Learner => Label::Learner,
-        EtcdMemberState::Removed => Label::Removed,
-        EtcdMemberState::Candidate => Label::Candidate,
-        EtcdMemberState::Dead => Label::Dead,
-        EtcdMemberState::Frozen => Label::Frozen,
+        EtcdMemberState::Follower => PictureLabel::Follower,
+        EtcdMemberState::Learner => PictureLabel::Learner,
+        EtcdMemberState::Removed => PictureLabel::Removed,
+        EtcdMemberState::Candidate => PictureLabel::Candidate,
+        EtcdMemberState::Dead => PictureLabel::Dead,
+        EtcdMemberState::Frozen => PictureLabel::Frozen,
     };
     let state = format!("{sign} {}", key.text(lang));
     let state = if width(&state) <= available_width {
@@ -125,7 +125,7 @@ fn draw_member(
         truncate(key.text(lang), available_width)
     };
     let end = canvas.draw_text(left, y + 2, &state, tint);
-    let term = Label::Term.fill(lang, &[("term", member.term.to_string())]);
+    let term = PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]);
     let term = if width(&term) <= available_width { term } else { member.term.to_string() };
     // Move the term to the next row if the role is too long.
     if end + width(&term) < left + available_width {
@@ -164,7 +164,7 @@ fn draw_votes_or_timer(
         let end = canvas.draw_text(
             x,
             y,
-            &truncate(Label::Votes.text(lang), available_width),
+            &truncate(PictureLabel::Votes.text(lang), available_width),
             Tint::Quiet,
         );
         let (start, row, available_width) = after(end, 2 * members - 1);
@@ -184,7 +184,7 @@ fn draw_votes_or_timer(
         let end = canvas.draw_text(
             x,
             y,
-            &truncate(Label::Timer.text(lang), available_width),
+            &truncate(PictureLabel::Timer.text(lang), available_width),
             Tint::Quiet,
         );
         let (start, row, available_width) = after(end, 4);
@@ -194,7 +194,7 @@ fn draw_votes_or_timer(
         canvas.draw_text(end, row, &"─".repeat(available_width - left), Tint::Rest);
     }
     if let Some(name) = &member.voted {
-        let text = Label::VotedFor.fill(lang, &[("name", name.as_str())]);
+        let text = PictureLabel::VotedFor.fill(lang, &[("name", name.as_str())]);
         let words: Vec<&str> =
             if width(&text) <= available_width { vec![&text] } else { text.split(' ').collect() };
         for (row, word) in (y + 2..y + 4).zip(words) {
@@ -211,7 +211,12 @@ fn draw_log(
     member: &ElectionMember,
     election: &ElectionPicture,
 ) {
-    canvas.draw_text(x, y, &truncate(Label::Log.text(canvas.lang), available_width), Tint::Quiet);
+    canvas.draw_text(
+        x,
+        y,
+        &truncate(PictureLabel::Log.text(canvas.lang), available_width),
+        Tint::Quiet,
+    );
     let fit = (available_width / 3).min(member.log.len());
     let skip = member.log.len() - fit;
     let down = member.standing.is_down();
@@ -239,13 +244,13 @@ fn draw_log(
 
 fn message_label(canvas: &PictureCanvas<'_>, message: &ElectionMessage) -> Option<&'static str> {
     let key = match message.word {
-        ElectionMessageKind::WouldYou => Label::AskWould,
-        ElectionMessageKind::Vote => Label::AskVote,
-        ElectionMessageKind::Yes => Label::SayYes,
-        ElectionMessageKind::No => Label::SayNo,
-        ElectionMessageKind::Lead => Label::SayLead,
-        ElectionMessageKind::Write => Label::SayWrite,
-        ElectionMessageKind::Have => Label::SayHave,
+        ElectionMessageKind::WouldYou => PictureLabel::AskWould,
+        ElectionMessageKind::Vote => PictureLabel::AskVote,
+        ElectionMessageKind::Yes => PictureLabel::SayYes,
+        ElectionMessageKind::No => PictureLabel::SayNo,
+        ElectionMessageKind::Lead => PictureLabel::SayLead,
+        ElectionMessageKind::Write => PictureLabel::SayWrite,
+        ElectionMessageKind::Have => PictureLabel::SayHave,
         ElectionMessageKind::Other => return None,
     };
     Some(key.text(canvas.lang))

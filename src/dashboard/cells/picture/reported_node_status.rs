@@ -7,7 +7,7 @@ use crate::dashboard::picture::{
     ReportedStatus,
 };
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 
@@ -20,11 +20,11 @@ pub(super) fn draw_status_band(
 ) {
     let total_width = canvas.width();
     canvas.fill((2, y), (total_width.saturating_sub(4), 3), Tint::Band);
-    let left = canvas.draw_text(4, y, Label::Believed.text(canvas.lang), Tint::Quiet);
+    let left = canvas.draw_text(4, y, PictureLabel::Believed.text(canvas.lang), Tint::Quiet);
     let mut right = total_width.saturating_sub(4);
     let idle = cluster.idle.iter().map(|lease| match lease {
-        ElectedComponent::Scheduler => Label::NoScheduler,
-        ElectedComponent::Controllers => Label::NoControllers,
+        ElectedComponent::Scheduler => PictureLabel::NoScheduler,
+        ElectedComponent::Controllers => PictureLabel::NoControllers,
     });
     let idle = idle.map(|key| format!(" ✖ {} ", key.text(canvas.lang)));
     let labels: Vec<String> =
@@ -93,7 +93,7 @@ fn draw_rollout_or_autoscaler(
         parts.push(("□ ".repeat(rollout.coming.min(9)), Tint::Live));
     } else if let Some(scaler) = &cluster.scaler {
         let [pods, desired] = scaler.pods;
-        let key = if pods == desired { Label::Scaler } else { Label::ScalerWants };
+        let key = if pods == desired { PictureLabel::Scaler } else { PictureLabel::ScalerWants };
         let args = [
             ("name", scaler.name.clone()),
             ("pods", pods.to_string()),
@@ -102,7 +102,7 @@ fn draw_rollout_or_autoscaler(
         parts.push((key.fill(lang, &args), Tint::Text));
         if let Some(next) = scaler.next {
             let args = [("secs", next.as_secs().to_string())];
-            parts.push((format!("  {}", Label::ScalerNext.fill(lang, &args)), Tint::Quiet));
+            parts.push((format!("  {}", PictureLabel::ScalerNext.fill(lang, &args)), Tint::Quiet));
         }
     }
     let length: usize = parts.iter().map(|(text, _)| width(text)).sum();
@@ -132,8 +132,8 @@ pub(super) fn draw_node_status(
         ReportedStatus::Ready => ("Ready", Tint::Quiet),
         ReportedStatus::NotReady => ("NotReady", Tint::Text),
         ReportedStatus::Unknown => ("Unknown", Tint::Wait),
-        ReportedStatus::Deleted => (Label::Deleted.text(canvas.lang), Tint::Wait),
-        ReportedStatus::Nothing => (Label::Boots.text(canvas.lang), Tint::Quiet),
+        ReportedStatus::Deleted => (PictureLabel::Deleted.text(canvas.lang), Tint::Wait),
+        ReportedStatus::Nothing => (PictureLabel::Boots.text(canvas.lang), Tint::Quiet),
     };
     let name = canvas.draw_text(x, y, &node.name, Tint::Text);
     canvas.draw_text(name + 1, y, label, tint);
@@ -142,7 +142,7 @@ pub(super) fn draw_node_status(
     // "Ago" distinguishes the heartbeat's age from the countdown in the row below.
     let age = beat.map(|beat| {
         let args = [("secs", beat.as_secs().to_string())];
-        [Label::Silent.fill(canvas.lang, &args), format!("♥ {} s", args[0].1)]
+        [PictureLabel::Silent.fill(canvas.lang, &args), format!("♥ {} s", args[0].1)]
     });
     let taken = node.name.chars().count() + 1 + label.len() + 1;
     let fits = |text: &&String| taken + width(text) <= available_width;

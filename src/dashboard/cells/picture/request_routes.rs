@@ -6,7 +6,7 @@ use crate::dashboard::picture::{ClientRoute, ClusterPicture, ElementState};
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
 
 use super::canvas::PictureCanvas;
@@ -68,7 +68,7 @@ fn format_route(
     let rate = |route: &ClientRoute| {
         let rate = number_format::rate(lang, route.rate);
         match form {
-            0 | 1 => Label::Rate.fill(lang, &[("rate", rate)]),
+            0 | 1 => PictureLabel::Rate.fill(lang, &[("rate", rate)]),
             2 | 3 => format!("{rate}/s"),
             _ => String::new(),
         }
@@ -102,7 +102,7 @@ fn format_route(
         });
     }
     let is_failing = route.state >= ElementState::Degraded;
-    let lost = if is_failing { Label::Lost.pair() } else { LayerLabel::LostEarlier.pair() };
+    let lost = if is_failing { PictureLabel::Lost.pair() } else { LayerLabel::LostEarlier.pair() };
     let lost = lost.fill(lang, &[("count", number_format::count(lang, route.lost))]);
     let (sign, tint) = if is_failing { ("✖", Tint::Lost) } else { ("✔", Tint::Live) };
     // A shorter route has space to spell out its outcome.

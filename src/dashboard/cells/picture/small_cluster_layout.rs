@@ -5,7 +5,7 @@ use crate::dashboard::picture::{
     ClusterPicture, EtcdMemberState, EtcdMemberView, MachineFault, PendingReason, WriteOutage,
 };
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::administrator_knowledge;
 use super::api_server_connections::draw_connections;
@@ -141,7 +141,7 @@ pub(super) fn draw_small_cluster(
         canvas.draw_text(
             4,
             rows.node - 1 - usize::from(is_taken),
-            Label::True.text(canvas.lang),
+            PictureLabel::True.text(canvas.lang),
             Tint::Quiet,
         );
     }
@@ -160,7 +160,7 @@ pub(super) fn draw_small_cluster(
             );
             // If clients are also partitioned, draw the barrier on their side too.
             if node.fault == Some(MachineFault::Cut) && node.answers.lost > 0 {
-                let label = Label::Cut.text(canvas.lang);
+                let label = PictureLabel::Cut.text(canvas.lang);
                 canvas.draw_barrier((rect.x, rows.requests), width, "✂", label);
             }
         }
@@ -201,10 +201,10 @@ pub(super) fn draw_write_barrier(
 ) {
     let key = match outage {
         None => return,
-        Some(WriteOutage::NoLeader) => Label::NoLeader,
-        Some(WriteOutage::NoMajority) => Label::NoMajority,
-        Some(WriteOutage::NoApi) => Label::NoApi,
-        Some(WriteOutage::NoSpace) => Label::NoSpace,
+        Some(WriteOutage::NoLeader) => PictureLabel::NoLeader,
+        Some(WriteOutage::NoMajority) => PictureLabel::NoMajority,
+        Some(WriteOutage::NoApi) => PictureLabel::NoApi,
+        Some(WriteOutage::NoSpace) => PictureLabel::NoSpace,
     };
     let width = canvas.width().saturating_sub(4);
     canvas.draw_barrier((2, y), width, "✖", key.text(canvas.lang));
@@ -223,13 +223,13 @@ fn draw_etcd_members(
     for member in members {
         let (mark, tint) = member_icon(member.standing);
         let (key, edge) = match member.standing {
-            EtcdMemberState::Leader => (Label::Leader, Tint::Rest),
-            EtcdMemberState::Follower => (Label::Follower, Tint::Rest),
-            EtcdMemberState::Learner => (Label::Learner, Tint::Rest),
-            EtcdMemberState::Removed => (Label::Removed, Tint::Quiet),
-            EtcdMemberState::Candidate => (Label::Candidate, Tint::Wait),
-            EtcdMemberState::Dead => (Label::Dead, Tint::Lost),
-            EtcdMemberState::Frozen => (Label::Frozen, Tint::Wait),
+            EtcdMemberState::Leader => (PictureLabel::Leader, Tint::Rest),
+            EtcdMemberState::Follower => (PictureLabel::Follower, Tint::Rest),
+            EtcdMemberState::Learner => (PictureLabel::Learner, Tint::Rest),
+            EtcdMemberState::Removed => (PictureLabel::Removed, Tint::Quiet),
+            EtcdMemberState::Candidate => (PictureLabel::Candidate, Tint::Wait),
+            EtcdMemberState::Dead => (PictureLabel::Dead, Tint::Lost),
+            EtcdMemberState::Frozen => (PictureLabel::Frozen, Tint::Wait),
         };
         let edge = if member.is_cut { Tint::Wait } else { edge };
         let broken = member.standing.is_down() || member.is_cut;
@@ -238,9 +238,9 @@ fn draw_etcd_members(
         canvas.draw_text(x + 2, y + 1, &format!("{mark} {}", key.text(canvas.lang)), tint);
         canvas.add_target((x + 3, y), (member.name.chars().count(), 1), &member.target);
         if member.is_cut {
-            canvas.draw_barrier((x, y + 2), width, "✂", Label::Cut.text(canvas.lang));
+            canvas.draw_barrier((x, y + 2), width, "✂", PictureLabel::Cut.text(canvas.lang));
         } else if member.is_slow && !broken {
-            canvas.draw_barrier((x, y + 2), width, "▲", Label::SlowDisk.text(canvas.lang));
+            canvas.draw_barrier((x, y + 2), width, "▲", PictureLabel::SlowDisk.text(canvas.lang));
         }
         if member.standing == EtcdMemberState::Leader && !member.is_cut {
             canvas.draw_text(x + width / 2, link_row, "┃", Tint::Live);

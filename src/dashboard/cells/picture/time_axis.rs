@@ -7,7 +7,7 @@ use crate::dashboard::screen_model::TimelineStrip;
 use crate::kernel::{SimTime, Span};
 use crate::observe::ResponseCounts;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 use super::view_frame::Footer;
@@ -53,8 +53,8 @@ fn draw_request_bars(
     track: AxisRange,
     (strip, seconds): (&TimelineStrip, &[ResponseCounts]),
 ) {
-    let label = |key: Label| key.text(canvas.lang);
-    let (served, lost) = (label(Label::AnsweredRate), label(Label::LostRate));
+    let label = |key: PictureLabel| key.text(canvas.lang);
+    let (served, lost) = (label(PictureLabel::AnsweredRate), label(PictureLabel::LostRate));
     let max = seconds.iter().map(|counts| counts.all()).max().unwrap_or(0).max(1);
     if let Some(y) = above.filter(|_| seconds.iter().any(|counts| counts.served > 0)) {
         canvas.draw_text(2, y, served, Tint::Quiet);

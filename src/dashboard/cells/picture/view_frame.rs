@@ -9,7 +9,7 @@ use crate::dashboard::screen_model::{Screen, TimelineStrip};
 use crate::kernel::{SimTime, Span};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 use super::time_axis::{self, draw_timeline};
@@ -204,13 +204,17 @@ pub(super) fn draw_client_summary(
     let Some(clients) = cluster.customers else { return };
     let width = canvas.width().saturating_sub(4);
     canvas.fill((2, y), (width, 1), Tint::Band);
-    let x = canvas.draw_text(4, y, Label::Customers.text(canvas.lang), Tint::Quiet);
+    let x = canvas.draw_text(4, y, PictureLabel::Customers.text(canvas.lang), Tint::Quiet);
     let rate = crate::narration::number_format::rate(canvas.lang, clients.rate);
-    let x =
-        canvas.draw_text(x + 2, y, &Label::Rate.fill(canvas.lang, &[("rate", rate)]), Tint::Text);
+    let x = canvas.draw_text(
+        x + 2,
+        y,
+        &PictureLabel::Rate.fill(canvas.lang, &[("rate", rate)]),
+        Tint::Text,
+    );
     if clients.lost > 0 {
         let count = crate::narration::number_format::count(canvas.lang, clients.lost);
-        let text = format!("✖ {}", Label::Lost.fill(canvas.lang, &[("count", count)]));
+        let text = format!("✖ {}", PictureLabel::Lost.fill(canvas.lang, &[("count", count)]));
         // Highlight only ongoing losses.
         let tint = if clients.late.lost > 0 { Tint::Lost } else { Tint::Quiet };
         canvas.draw_text(x + 3, y, &text, tint);

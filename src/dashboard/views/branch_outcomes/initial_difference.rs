@@ -9,7 +9,7 @@ use crate::scenario::settings;
 use crate::scenario::steps::action_label;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::compare::Turn as W;
+use crate::texts::dashboard::views::compare::BranchChangeText as W;
 
 /// One difference in the inputs, with a summary and a short note for each branch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

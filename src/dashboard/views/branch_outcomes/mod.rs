@@ -21,7 +21,7 @@ use crate::lab::{MarkKind, Timeline};
 use crate::observe::{Observation, ResponseCounts};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::compare::Fate as W;
+use crate::texts::dashboard::views::compare::BranchOutcomeText as W;
 
 use super::shared_helpers::display_key;
 use workload_availability::AvailabilityHistory;

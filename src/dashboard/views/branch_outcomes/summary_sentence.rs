@@ -10,7 +10,7 @@ use crate::narration::number_format;
 use crate::observe::{FactKind, Observation};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::compare::{Fate as W, Turn};
+use crate::texts::dashboard::views::compare::{BranchChangeText, BranchOutcomeText as W};
 
 const NOISE_THRESHOLD: Span = Span::millis(100);
 /// Times closer than this count as equal.
@@ -23,7 +23,7 @@ pub(super) struct OutcomeSummary {
 }
 
 pub(super) fn no_difference_text(lang: Lang) -> String {
-    Turn::Nothing.text(lang).to_owned()
+    BranchChangeText::Nothing.text(lang).to_owned()
 }
 
 fn time_between(first: SimTime, second: SimTime) -> Span {

@@ -4,7 +4,7 @@
 use crate::dashboard::picture::{ClusterPicture, ElementState, Layer, PodDisplayState};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::cluster_picture::Headline;
+use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::texts::dashboard::views::map_layers::LayerHeadline as W;
 
 use super::layers::{Concerns, HeadlineText};
@@ -18,7 +18,7 @@ pub(super) fn headline_without_pod_failures(
     concerns: &Concerns,
     lang: Lang,
 ) -> HeadlineText {
-    if fallback.0 != Headline::Calm.text(lang) {
+    if fallback.0 != PictureHeadline::Calm.text(lang) {
         return fallback;
     }
     let orders = describe_failing_orders(cluster, lang).map(|summary| (summary, String::new()));
@@ -78,7 +78,7 @@ pub(super) fn append_consequences(
             .filter(|startup| startup.current_step().is_some() && !startup.is_stuck),
         Layer::Machines | Layer::Chains(_) => None,
     };
-    let is_routine = detail.is_empty() || summary == Headline::Starting.text(lang);
+    let is_routine = detail.is_empty() || summary == PictureHeadline::Starting.text(lang);
     let startup = startup.filter(|_| is_routine).map(|startup| startup.summary.clone());
     // A narrow screen drops the last clauses, so put the impact before the countdown, which the picture also
     // shows.

@@ -9,7 +9,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, Span};
 use crate::observe::{FactId, FactKind, ObjectChange};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::{Headline as W, Label};
+use crate::texts::dashboard::views::cluster_picture::{PictureHeadline as W, PictureLabel};
 use crate::wire::Note;
 use crate::wire::api::StatusReason;
 
@@ -34,7 +34,7 @@ pub(super) fn collect_degradations(
 fn degradation(
     cx: &ViewContext<'_>,
     target: Target,
-    (label, summary, detail): (Label, W, W),
+    (label, summary, detail): (PictureLabel, W, W),
     args: &[(&str, String)],
 ) -> Degradation {
     let sentences = (summary.fill(cx.lang, args), detail.text(cx.lang).to_owned());
@@ -49,7 +49,7 @@ pub(super) fn unauthorized_component(cx: &ViewContext<'_>) -> Option<Degradation
     Some(degradation(
         cx,
         Target::Call(newest.request),
-        (Label::Unauthorized, W::Expired, W::IdleMore),
+        (PictureLabel::Unauthorized, W::Expired, W::IdleMore),
         &[],
     ))
 }
@@ -80,7 +80,7 @@ fn forbidden_component(cx: &ViewContext<'_>) -> Option<Degradation> {
     Some(degradation(
         cx,
         Target::Fact(id),
-        (Label::Forbidden, W::NoRole, W::NoRoleMore),
+        (PictureLabel::Forbidden, W::NoRole, W::NoRoleMore),
         &[("name", name)],
     ))
 }
@@ -93,7 +93,7 @@ fn api_servers_down(cx: &ViewContext<'_>) -> Option<Degradation> {
     let up = total as usize - down.len();
     let args =
         [("count", down.len().to_string()), ("up", up.to_string()), ("all", total.to_string())];
-    let messages = (Label::Servers, W::ServersDown, W::ServersDownMore);
+    let messages = (PictureLabel::Servers, W::ServersDown, W::ServersDownMore);
     Some(degradation(cx, Target::Process(*down.first()?), messages, &args))
 }
 
@@ -110,14 +110,14 @@ fn throttled_api_server(cx: &ViewContext<'_>) -> Option<Degradation> {
         // An eviction blocked by a disruption budget gets the same status code.
         is_full && call.note.part != "eviction"
     })?;
-    let messages = (Label::Throttled, W::Throttled, W::ThrottledMore);
+    let messages = (PictureLabel::Throttled, W::Throttled, W::ThrottledMore);
     Some(degradation(cx, Target::Call(rejected.note.request), messages, &[]))
 }
 
 fn slow_disks(cx: &ViewContext<'_>, members: &[EtcdMemberView]) -> Option<Degradation> {
     let slow: Vec<&EtcdMemberView> =
         members.iter().filter(|member| member.is_slow && !member.standing.is_down()).collect();
-    let messages = (Label::SlowDisk, W::SlowDisks, W::SlowDisksMore);
+    let messages = (PictureLabel::SlowDisk, W::SlowDisks, W::SlowDisksMore);
     Some(degradation(
         cx,
         slow.first()?.target.clone(),

@@ -10,7 +10,7 @@ use crate::kernel::Span;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::cluster_picture::Headline as W;
+use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
 use crate::texts::dashboard::views::map_layers::LayerHeadline;
 
 use super::consequences;

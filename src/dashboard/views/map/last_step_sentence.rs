@@ -8,7 +8,9 @@ use crate::narration::fact_sentence::{format_fact, object_name};
 use crate::observe::{Delivery, Fact, FactFields, FactId, FactKind, describe_fact};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::last_step_sentences::{Step as W, Who};
+use crate::texts::dashboard::views::last_step_sentences::{
+    ActorNameText, StepDescriptionText as W,
+};
 use crate::wire::Note;
 
 use super::{message_sentences, recent_events};
@@ -99,20 +101,22 @@ fn capitalize_sentence(text: &str, lang: Lang) -> String {
 fn actor_name(cx: &ViewContext<'_>, slot: Slot, is_recipient: bool) -> String {
     let (lang, directory) = (cx.lang, &cx.seen.directory);
     let (subject, recipient) = match directory.role(slot) {
-        Some(Seat::ApiServer(_)) => (Who::ApiServer, Who::ToApiServer),
-        Some(Seat::Scheduler(_)) => (Who::Scheduler, Who::ToScheduler),
-        Some(Seat::Controllers(_)) => (Who::Controllers, Who::ToControllers),
-        Some(Seat::Kubelet(_)) => (Who::Kubelet, Who::ToKubelet),
-        Some(Seat::Proxy(_)) => (Who::Proxy, Who::ToProxy),
-        Some(Seat::Traffic(_)) => (Who::Customer, Who::ToCustomer),
-        Some(Seat::Balancer) => (Who::Balancer, Who::ToBalancer),
-        Some(Seat::Metrics) => (Who::Metrics, Who::ToMetrics),
-        Some(Seat::Autoscaler) => (Who::Autoscaler, Who::ToAutoscaler),
-        Some(Seat::Cloud) => (Who::Cloud, Who::ToCloud),
-        Some(Seat::Authorizer) => (Who::Authorizer, Who::ToAuthorizer),
-        Some(Seat::Kubectl) => (Who::Person, Who::ToPerson),
-        Some(Seat::Runtime(_)) => (Who::Machine, Who::ToMachine),
-        Some(Seat::Etcd(_)) | None if is_recipient => (Who::ToMember, Who::ToMember),
+        Some(Seat::ApiServer(_)) => (ActorNameText::ApiServer, ActorNameText::ToApiServer),
+        Some(Seat::Scheduler(_)) => (ActorNameText::Scheduler, ActorNameText::ToScheduler),
+        Some(Seat::Controllers(_)) => (ActorNameText::Controllers, ActorNameText::ToControllers),
+        Some(Seat::Kubelet(_)) => (ActorNameText::Kubelet, ActorNameText::ToKubelet),
+        Some(Seat::Proxy(_)) => (ActorNameText::Proxy, ActorNameText::ToProxy),
+        Some(Seat::Traffic(_)) => (ActorNameText::Customer, ActorNameText::ToCustomer),
+        Some(Seat::Balancer) => (ActorNameText::Balancer, ActorNameText::ToBalancer),
+        Some(Seat::Metrics) => (ActorNameText::Metrics, ActorNameText::ToMetrics),
+        Some(Seat::Autoscaler) => (ActorNameText::Autoscaler, ActorNameText::ToAutoscaler),
+        Some(Seat::Cloud) => (ActorNameText::Cloud, ActorNameText::ToCloud),
+        Some(Seat::Authorizer) => (ActorNameText::Authorizer, ActorNameText::ToAuthorizer),
+        Some(Seat::Kubectl) => (ActorNameText::Person, ActorNameText::ToPerson),
+        Some(Seat::Runtime(_)) => (ActorNameText::Machine, ActorNameText::ToMachine),
+        Some(Seat::Etcd(_)) | None if is_recipient => {
+            (ActorNameText::ToMember, ActorNameText::ToMember)
+        }
         Some(Seat::Etcd(_)) | None => return directory.name(slot).to_string(),
     };
     let host = directory.machine_of(slot).map(|host| host.name.to_string()).unwrap_or_default();

@@ -4,7 +4,7 @@ use crate::api::Kind;
 use crate::cluster::{ActorRole as Seat, Directory};
 use crate::kernel::Slot;
 use crate::observe::Delivery;
-use crate::texts::dashboard::views::last_step_sentences::Step as W;
+use crate::texts::dashboard::views::last_step_sentences::StepDescriptionText as W;
 
 pub(super) fn sentence_for(directory: &Directory, delivery: &Delivery) -> W {
     let role = |slot: Slot| directory.role(slot);

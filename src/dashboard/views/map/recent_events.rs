@@ -14,7 +14,7 @@ use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::cluster_picture::Log as W;
+use crate::texts::dashboard::views::cluster_picture::PictureLogText as W;
 use crate::wire::Note;
 
 const ENTRIES_MAX: usize = 3;

@@ -12,9 +12,9 @@ use crate::lab::{HostContainers, host_containers};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_map::HandWords;
-use crate::texts::dashboard::views::cluster_picture::ByHand as Person;
-use crate::texts::dashboard::views::flow_diagrams::Sheet as W;
+use crate::texts::dashboard::views::cluster_map::ManualHostsText;
+use crate::texts::dashboard::views::cluster_picture::ManualOperationText as Person;
+use crate::texts::dashboard::views::flow_diagrams::AddressTableText as W;
 use crate::wire::Note;
 use crate::wire::manual_deployment_messages::ManualAction;
 
@@ -46,13 +46,13 @@ pub(super) fn detail_page(
 /// The actual state of all machines, an overview that the simulated administrator does not have.
 pub(super) fn page(cx: &ViewContext<'_>) -> Page {
     let lang = cx.lang;
-    let text = |key: HandWords| key.text(lang);
+    let text = |key: ManualHostsText| key.text(lang);
     let machines = cx.run.plan().cluster.nodes.iter();
     let table = Table {
         columns: vec![
-            column(text(HandWords::Machine), SizeTier::Small, 8, 0),
-            column(text(HandWords::Runs), SizeTier::Small, 10, 0),
-            column(text(HandWords::Down), SizeTier::Small, 20, 1),
+            column(text(ManualHostsText::Machine), SizeTier::Small, 8, 0),
+            column(text(ManualHostsText::Runs), SizeTier::Small, 10, 0),
+            column(text(ManualHostsText::Down), SizeTier::Small, 20, 1),
         ],
         rows: machines.map(|machine| machine_row(cx, &machine.name)).collect(),
         empty: String::new(),
@@ -63,7 +63,7 @@ pub(super) fn page(cx: &ViewContext<'_>) -> Page {
         ("minutes", minutes.to_string()),
         ("databases", cx.seen.disks.databases().len().to_string()),
     ];
-    let title = HandWords::Summary.fill(lang, &args);
+    let title = ManualHostsText::Summary.fill(lang, &args);
     Page { title: Text::plain(title), blocks: vec![Block::Table(table)] }
 }
 
@@ -83,7 +83,7 @@ fn machine_row(cx: &ViewContext<'_>, machine: &str) -> PageRow {
 
 fn status_text(cx: &ViewContext<'_>, host: &HostContainers) -> Text {
     if host.is_off {
-        return Text::state(Role::Bad, HandWords::Off.text(cx.lang), cx.ascii);
+        return Text::state(Role::Bad, ManualHostsText::Off.text(cx.lang), cx.ascii);
     }
     let role = if host.down.is_empty() { Role::Good } else { Role::Bad };
     let up = host.planned - host.down.len();
@@ -98,13 +98,13 @@ pub(super) fn address_table(cx: &ViewContext<'_>, machine: &str) -> Vec<AddressT
 
 /// Shows a machine's containers and its manually maintained address table.
 fn machine_page(cx: &ViewContext<'_>, plan: &ManualDeployment, machine: &str) -> Page {
-    let text = |key: HandWords| key.text(cx.lang);
+    let text = |key: ManualHostsText| key.text(cx.lang);
     let host = host_containers(cx.run, machine);
     let containers = plan.containers.iter().filter(|container| container.machine == machine);
     let rows = containers.map(|container| {
         let (role, key) = match host.down.contains(&container.name) {
-            true => (Role::Bad, HandWords::IsDown),
-            false => (Role::Good, HandWords::IsUp),
+            true => (Role::Bad, ManualHostsText::IsDown),
+            false => (Role::Good, ManualHostsText::IsUp),
         };
         let state = Text::state(role, text(key), cx.ascii);
         let cells = vec![
@@ -115,16 +115,16 @@ fn machine_page(cx: &ViewContext<'_>, plan: &ManualDeployment, machine: &str) ->
         PageRow { cells, ..PageRow::default() }
     });
     let columns = vec![
-        column(text(HandWords::Container), SizeTier::Small, 16, 1),
-        column(text(HandWords::State), SizeTier::Small, 12, 0),
-        column(text(HandWords::Image), SizeTier::Small, 16, 1),
+        column(text(ManualHostsText::Container), SizeTier::Small, 16, 1),
+        column(text(ManualHostsText::State), SizeTier::Small, 12, 0),
+        column(text(ManualHostsText::Image), SizeTier::Small, 16, 1),
     ];
     let containers = Table { columns, rows: rows.collect(), empty: String::new() };
     let lines = address_table(cx, machine);
     let lookup = lookup_diagram(cx, machine, &host, &lines);
     let mut blocks = vec![Block::Diagram(lookup), Block::Table(containers)];
     if !lines.is_empty() {
-        blocks.push(Block::Heading(Text::new(Role::Title, text(HandWords::Sheet))));
+        blocks.push(Block::Heading(Text::new(Role::Title, text(ManualHostsText::Sheet))));
         blocks.push(address_block(cx, &lines));
     }
     let title = Text::new(Role::Strong, machine).and(Role::Plain, "  ");
@@ -133,16 +133,16 @@ fn machine_page(cx: &ViewContext<'_>, plan: &ManualDeployment, machine: &str) ->
 }
 
 fn address_block(cx: &ViewContext<'_>, lines: &[AddressTableRow]) -> Block {
-    let text = |key: HandWords| key.text(cx.lang);
+    let text = |key: ManualHostsText| key.text(cx.lang);
     let columns = vec![
-        column(text(HandWords::Service), SizeTier::Small, 12, 0),
-        column(text(HandWords::Address), SizeTier::Small, 14, 0),
-        column(text(HandWords::Leads), SizeTier::Small, 20, 1),
+        column(text(ManualHostsText::Service), SizeTier::Small, 12, 0),
+        column(text(ManualHostsText::Address), SizeTier::Small, 14, 0),
+        column(text(ManualHostsText::Leads), SizeTier::Small, 20, 1),
     ];
     let rows = lines.iter().map(|line| {
         let destination = match line.is_there {
             true => Text::state(Role::Good, &line.said.container, cx.ascii),
-            false => Text::state(Role::Bad, text(HandWords::ToNobody), cx.ascii),
+            false => Text::state(Role::Bad, text(ManualHostsText::ToNobody), cx.ascii),
         };
         let cells = vec![
             Text::plain(line.service.as_str()),

@@ -15,8 +15,10 @@ use crate::narration::number_format;
 use crate::observe::ResponseCounts;
 use crate::runtime::PodActivity;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::{ByHand as W, Headline as Say};
-use crate::texts::dashboard::views::objects::ObjectWords;
+use crate::texts::dashboard::views::cluster_picture::{
+    ManualOperationText as W, PictureHeadline as Say,
+};
+use crate::texts::dashboard::views::objects::ObjectViewText;
 
 use super::{
     client_totals, last_step_sentence, node_states, recent_events, tables_without_kubernetes,
@@ -184,7 +186,7 @@ fn admin_knowledge(
     let span = number_format::approximate_duration(lang, cx.run.now().since(at));
     let status =
         if record.silent { "✖".to_owned() } else { format!("{}/{}", record.up, record.of) };
-    let brief = [status, ObjectWords::Ago.fill(lang, &[("age", span.as_str())])];
+    let brief = [status, ObjectViewText::Ago.fill(lang, &[("age", span.as_str())])];
     MachineKnowledge {
         saw: observed,
         is_wrong,

@@ -4,18 +4,21 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_api_requests::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "İstek", en: "Request" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "Tek bir API isteğinin yolu: kimlik, yetki, giriş denetimi, doğrulama, etcd. Bir isteği Enter ile açın.",
     en: "The path of one API request: authentication, authorization, admission, validation, etcd. Open one with Enter.",
 };
 
 crate::texts! {
-    /// The requests.
-    pub enum RequestWords {
+    /// Labels of the request list and detail page.
+    pub enum RequestViewText {
         HowToRead {
             tr: "API sunucusuna gelen her istek aynı yolu izler: kim? izinli mi? sırası geldi mi? kurallara uygun mu? nesne geçerli mi? Ancak sonra etcd'ye ulaşır. Enter bir isteğin aşamalarını açar.",
             en: "Every request to the API server passes the same stages: authentication, authorization, queueing, admission and validation. Only then does it reach etcd. Enter opens the stages of a request.",

@@ -2,7 +2,7 @@
 
 crate::texts! {
     /// Titles and labels.
-    pub enum ChartWords {
+    pub enum ChartLabel {
         Load { tr: "Yük", en: "Load" },
         Answered { tr: "Yanıtlanan", en: "Answered" },
         Lost { tr: "Kaybolan", en: "Lost" },
@@ -28,17 +28,16 @@ crate::texts! {
             tr: "Şimdiye kadar {served} istek yanıtlandı, {lost} istek kayboldu.",
             en: "So far {served} request(s) (was|were) answered and {lost} lost.",
         },
-        SpokenPlot { tr: "{title}: {now}; en yüksek değer {peak}, {at} anında.", en: "{title}: {now}; the peak was {peak}, at {at}." },
-        SpokenFlat { tr: "{title}: {now}.", en: "{title}: {now}." },
-        SpokenScalings { tr: "Son ölçeklemeler, pod olarak: {list}.", en: "The latest scalings, in pods: {list}." },
-        SpokenShown { tr: "Gösterilen ölçekleyici: {name}", en: "The autoscaler that is shown: {name}" },
-        SpokenOther { tr: "Başka bir ölçekleyici: {name}", en: "Another autoscaler: {name}" },
+        AltPlot { tr: "{title}: {now}; en yüksek değer {peak}, {at} anında.", en: "{title}: {now}; the peak was {peak}, at {at}." },
+        AltFlat { tr: "{title}: {now}.", en: "{title}: {now}." },
+        AltScalings { tr: "Son ölçeklemeler, pod olarak: {list}.", en: "The latest scalings, in pods: {list}." },
+        AltSelected { tr: "Gösterilen ölçekleyici: {name}", en: "The autoscaler that is shown: {name}" },
+        AltOther { tr: "Başka bir ölçekleyici: {name}", en: "Another autoscaler: {name}" },
     }
 }
 
 crate::texts! {
-    /// Headlines.
-    pub enum Situation {
+    pub enum ChartHeadline {
         Grows { tr: "{metric} hedefi aştı: ölçekleyici {from} yerine {to} pod istiyor.", en: "{metric} is above target: the autoscaler wants {to} pod(s), not {from}." },
         Shrinks { tr: "{metric} hedefin altında: ölçekleyici {from} yerine {to} pod istiyor.", en: "{metric} is below target: the autoscaler wants {to} pod(s), not {from}." },
         Rescaled { tr: "Ölçekleyici {from} yerine {to} pod istiyor.", en: "The autoscaler wants {to} pod(s), not {from}." },
@@ -57,8 +56,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What became of the formula's result.
-    pub enum Limits {
+    /// Explains how the autoscaler applied or limited the computed replica count.
+    pub enum ScalingDecisionText {
         Applied { tr: "Karar: {from} → {to} pod.", en: "Decision: {from} → {to} pod(s)." },
         Same { tr: "Karar: {to} pod, değişiklik yok.", en: "Decision: {to} pod(s), no change." },
         Tolerance { tr: "Karar: {to} pod. Hedeften sapma toleransın ({detail}) içinde.", en: "Decision: {to} pod(s). The deviation is within the tolerance of {detail}." },
@@ -80,7 +79,7 @@ crate::texts! {
 
 crate::texts! {
     /// The causes of a decision.
-    pub enum Because {
+    pub enum ScalingCauseText {
         Utilization {
             tr: "{metric} kullanımı, resources.requests değerine oranla {value}; hedef {target}",
             en: "{metric} use was {value} of resources.requests; the target is {target}",

@@ -4,10 +4,13 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_cluster_map::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Harita", en: "Map" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "Her kutu bir makine; içinde podları ve süreçleri var. ↑ ↓ ile birini seçin; Enter içini açar, {key_actions} ne yapılabileceğini listeler (çökert, dondur, boşalt), {key_why} nedenini söyler.",
     en: "Each box is a machine with its pods and processes. Choose one with ↑ ↓; Enter opens it, {key_actions} lists what can be done (crash, freeze, drain), {key_why} says why.",
@@ -15,7 +18,7 @@ pub const HINT: LocalizedText = LocalizedText {
 
 crate::texts! {
     /// The map of machines without Kubernetes.
-    pub enum HandWords {
+    pub enum ManualHostsText {
         Summary {
             tr: "Kubernetes yok · insan eliyle {actions} işlem · {minutes} dk kesinti · sipariş alan veritabanı: {databases}",
             en: "no Kubernetes · {actions} human action(s) · down for {minutes} min · databases with orders: {databases}",
@@ -38,8 +41,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The map.
-    pub enum MapWords {
+    /// Labels of the cluster map.
+    pub enum ClusterMapText {
         Summary {
             tr: "düğüm {ready}/{nodes} Ready · pod {running}/{pods} Running",
             en: "{ready} of {nodes} node(s) Ready · {running} of {pods} pod(s) Running",

@@ -1,10 +1,13 @@
 //! Texts of the cluster picture: its labels and its headline.
 //!
-//! Names stand in holes and are never inflected; the suffix hangs on the noun behind them.
+//! Names are placeholders and are never inflected; Turkish suffixes attach to the following noun.
+
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_cluster_picture::*;
 
 crate::texts! {
-    /// What stands in the picture.
-    pub enum Label {
+    /// Labels in the cluster picture.
+    pub enum PictureLabel {
         Believed { tr: "Kubernetes'in bildiği", en: "what Kubernetes believes" },
         Person { tr: "nöbetçi", en: "on duty" },
         Known { tr: "nöbetçinin bildiği", en: "what the person on duty knows" },
@@ -88,8 +91,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Machines without Kubernetes, and who looks after them.
-    pub enum ByHand {
+    /// Texts for manually operated machines and their operator.
+    pub enum ManualOperationText {
         Building { tr: "Nöbetçi mağazayı kuruyor.", en: "The person on duty sets up the shop." },
         BuildingMore { tr: "Konteynerleri tek tek elle başlatıyor.", en: "Every container is started by hand." },
         Sleeps { tr: "uyuyor, {span} sonra uyanacak", en: "asleep, wakes up in {span}" },
@@ -121,8 +124,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The state of a machine for who looks from afar; in capitals, since only those are drawn.
-    pub enum Large {
+    /// Machine states in the large font, which has only capital letters.
+    pub enum LargeStatusLabel {
         Ready { tr: "HAZIR", en: "READY" },
         Dead { tr: "ÖLDÜ", en: "DEAD" },
         Frozen { tr: "DONDU", en: "FROZEN" },
@@ -138,8 +141,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The one thing to know, and what follows from it.
-    pub enum Headline {
+    /// Headlines with the most important condition and its consequence.
+    pub enum PictureHeadline {
         Building { tr: "Küme kuruluyor.", en: "The cluster comes up." },
         BuildingMore { tr: "Henüz hiçbir düğüm kaydolmadı.", en: "No node has registered yet." },
         BuildingNodes { tr: "Hazır düğüm: {ready}/{nodes}.", en: "Ready nodes: {ready} of {nodes}." },
@@ -352,8 +355,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What a sentence says where the picture has a sign.
-    pub enum Spoken {
+    /// Screen reader text for the picture's symbols.
+    pub enum PictureAltText {
         Beat { tr: "son yaşam sinyali {secs} s önce", en: "last heartbeat {secs} s ago" },
         GivesUp { tr: "{secs} s daha ses gelmezse Unknown sayılacak", en: "after {secs} s more of silence it will be Unknown" },
         LostHere { tr: "buraya gelen {all} istekte {lost} kayıp", en: "{lost} of {all} request(s) lost here" },
@@ -365,8 +368,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What happened, in the lines under the picture.
-    pub enum Log {
+    /// Event log lines below the picture.
+    pub enum PictureLogText {
         Lost { tr: "müşteri → {name}: yanıt yok", en: "customer → {name}: no answer" },
         LostAt { tr: "müşteri → {name} → {node}: yanıt yok", en: "customer → {name} → {node}: no answer" },
         Fault { tr: "arıza", en: "fault" },

@@ -2,12 +2,15 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_compare::*;
+
 /// The page's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Fark", en: "Difference" };
 
 crate::texts! {
-    /// Differences.
-    pub enum CompareWords {
+    /// Labels of the object diff.
+    pub enum CompareViewText {
         Between { tr: "{left} ile {right} arasında {count} fark", en: "{count} difference(s) between {left} and {right}" },
         Added { tr: "Eklenenler", en: "Added" },
         Removed { tr: "Silinenler", en: "Removed" },
@@ -22,8 +25,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What two futures of one beginning have different at that beginning.
-    pub enum Turn {
+    /// Describes the change that distinguishes two branches.
+    pub enum BranchChangeText {
         Unreachable { tr: "Susan düğümün podları {old} yerine {new} bekletildi.", en: "The pods of a silent node were waited for {new} instead of {old}." },
         NotReady { tr: "Hazır olmayan düğümün podları {old} yerine {new} bekletildi.", en: "The pods of a node that is not ready were waited for {new} instead of {old}." },
         Grace { tr: "Kubernetes susan bir düğüm için {old} yerine {new} bekledi.", en: "Kubernetes waited {new} instead of {old} for a silent node." },
@@ -37,23 +40,23 @@ crate::texts! {
     }
 }
 
-impl Turn {
-    /// The sentence about a flag.
+impl BranchChangeText {
+    /// Selects the message for a changed flag.
     #[must_use]
-    pub fn of_flag(flag: &str) -> Turn {
+    pub fn of_flag(flag: &str) -> BranchChangeText {
         match flag {
-            "default-unreachable-toleration-seconds" => Turn::Unreachable,
-            "default-not-ready-toleration-seconds" => Turn::NotReady,
-            "node-monitor-grace-period" => Turn::Grace,
-            "election-timeout" => Turn::Election,
-            _ => Turn::Flag,
+            "default-unreachable-toleration-seconds" => BranchChangeText::Unreachable,
+            "default-not-ready-toleration-seconds" => BranchChangeText::NotReady,
+            "node-monitor-grace-period" => BranchChangeText::Grace,
+            "election-timeout" => BranchChangeText::Election,
+            _ => BranchChangeText::Flag,
         }
     }
 }
 
 crate::texts! {
-    /// What came out differently, and why.
-    pub enum Fate {
+    /// Describes how and why the outcomes of two branches differ.
+    pub enum BranchOutcomeText {
         Sooner { tr: "{name} {span} daha erken toparlandı.", en: "{name} was back {span} earlier." },
         Later { tr: "{name} {span} daha geç toparlandı.", en: "{name} was back {span} later." },
         Shorter { tr: "{name}: eksik kaldığı süre toplam {span} kısaldı.", en: "{name} was short of pods for {span} less in all." },

@@ -2,18 +2,21 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_controllers::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Denetleyici", en: "Controllers" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "Her denetleyici kuyruğundan bir ad alır, istenenle olanı karşılaştırır, farkı kapatır. Enter bir denetleyicinin kuyruğunu açar.",
     en: "Each controller takes a name from its queue, compares the desired state with the current state, and reconciles them. Enter opens its queue.",
 };
 
 crate::texts! {
-    /// The controllers.
-    pub enum ControllerWords {
+    /// Labels of the controllers view.
+    pub enum ControllerViewText {
         Name { tr: "denetleyici", en: "controller" },
         Waiting { tr: "kuyrukta", en: "queued" },
         Working { tr: "işlenen", en: "active" },

@@ -2,18 +2,21 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_etcd::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "etcd", en: "etcd" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "Kümenin bütün belleği: her nesne, /registry altında bir anahtar. Enter bir klasörü ya da anahtarı açar; {key_filter} ad arar. Şifreleme kapalıysa diski okuyan Secret'ları da okur.",
     en: "The whole state of the cluster: every object is a key below /registry. Enter opens a folder or a key; {key_filter} looks for a name. Without encryption anyone who can read the disk can read Secrets.",
 };
 
 crate::texts! {
-    /// The keys of etcd.
-    pub enum EtcdWords {
+    /// Labels of the etcd key browser.
+    pub enum EtcdViewText {
         Title { tr: "{path} · {count} anahtar · son revizyon {revision}", en: "{path} · {count} key(s) · last revision {revision}" },
         Key { tr: "anahtar", en: "key" },
         Revision { tr: "revizyon", en: "revision" },

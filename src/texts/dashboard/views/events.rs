@@ -4,18 +4,21 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_events::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Olay", en: "Log" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "Ne olduysa sırayla, en yenisi en altta. {key_next_event} sonraki ilginç olaya gider. Bir satırda {key_why} nedenini, Enter neye yol açtığını gösterir.",
     en: "What happened, the newest last. {key_next_event} goes to the next notable event. On a line, {key_why} shows its cause and Enter its effects.",
 };
 
 crate::texts! {
-    /// The log, and the page of one fact.
-    pub enum LogWords {
+    /// Labels of the event log and the fact detail page.
+    pub enum EventLogText {
         Shown { tr: "{all} kayıt, {shown} satır", en: "{all} entr(y|ies), {shown} line(s)" },
         Times { tr: "{count} kez, sonuncusu {last}", en: "{count} times, last at {last}" },
         Time { tr: "An", en: "Time" },

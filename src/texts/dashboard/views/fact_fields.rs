@@ -1,8 +1,11 @@
 //! Labels of the fields of a fact.
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_fact_fields::*;
+
 crate::texts! {
-    /// The named values of a fact.
-    pub enum FieldWords {
+    /// Labels for the fields and values of a fact.
+    pub enum FactFieldLabel {
         Answer { tr: "yanıt", en: "answer" },
         Available { tr: "kullanılabilir", en: "available" },
         Client { tr: "istemci", en: "client" },

@@ -1,10 +1,13 @@
 //! Texts of the flow diagrams: box labels, and the headline of each diagram.
 //!
-//! Names stand in holes and are never inflected; the suffix hangs on the noun behind them.
+//! Names are placeholders and are never inflected; Turkish suffixes attach to the following noun.
+
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_flow_diagrams::*;
 
 crate::texts! {
-    /// A call on its way through the three guards.
-    pub enum Guards {
+    /// The diagram of authentication, authorization and admission.
+    pub enum AccessControlFlowText {
         Caller { tr: "isteyen", en: "caller" },
         Nobody { tr: "bilinmiyor", en: "unknown" },
         Who { tr: "kimlik", en: "identity" },
@@ -61,8 +64,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// A client's request from the name to the answer.
-    pub enum Path {
+    /// The diagram of a client request, from DNS lookup to response.
+    pub enum RequestFlowText {
         Client { tr: "istemci", en: "client" },
         Via { tr: "ara pod", en: "in flight" },
         Router { tr: "yönlendirici", en: "router" },
@@ -114,8 +117,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// A name on its way through a controller.
-    pub enum Loop {
+    /// The diagram of a controller's watch, work queue and workers.
+    pub enum ControllerFlowText {
         Watch { tr: "değişeni", en: "tells what" },
         Watches { tr: "API sunucusu", en: "API server" },
         Tells { tr: "haber verir", en: "has changed" },
@@ -156,8 +159,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// An object on its way to etcd's disk.
-    pub enum Store {
+    /// The diagram of how an object is encrypted and stored in etcd.
+    pub enum StorageFlowText {
         Server { tr: "API sunucusu", en: "API server" },
         Encryption { tr: "şifreleme", en: "encryption" },
         Without { tr: "yok", en: "none" },
@@ -201,8 +204,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// A machine without Kubernetes: how it finds others, and why it stands as it does.
-    pub enum Sheet {
+    /// The diagram of manual service discovery on a machine without Kubernetes.
+    pub enum AddressTableText {
         Machine { tr: "makine", en: "machine" },
         Seeks { tr: "arıyor: {service}", en: "seeks {service}" },
         Table { tr: "adres tablosu", en: "table of addresses" },

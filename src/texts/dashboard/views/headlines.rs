@@ -1,11 +1,11 @@
 //! Texts of the headlines above the views.
 //!
-//! A first sentence has 62 columns on the reference screen, and a second one 77.
+//! On the reference screen, the first sentence may use 62 columns and the second 77.
 
 crate::texts! {
     /// The headlines of the log, the objects, the details and the causes.
-    pub enum Frame {
-        Asks { tr: "Sorular yanıtınızı bekliyor.", en: "The questions are waiting for your answers." },
+    pub enum ViewHeadline {
+        AwaitingAnswers { tr: "Sorular yanıtınızı bekliyor.", en: "The questions are waiting for your answers." },
         FirstCause { tr: "İlk neden: {what}", en: "First cause: {what}" },
         Effect { tr: "Sonucu: {what}", en: "Effect: {what}" },
         NoCause { tr: "Bunun bilinen bir nedeni yok.", en: "It has no known cause." },
@@ -21,8 +21,8 @@ crate::texts! {
         LastKnown { tr: "son bilinen durumu {word}", en: "last seen {word}" },
         ReadyOf { tr: "{ready}/{wanted} hazır", en: "{ready}/{wanted} ready" },
         Others { tr: "{count} nesne daha", en: "{count} more" },
-        NotAsWanted { tr: "Şu nesneler istenen durumda değil:", en: "These objects are not in their desired state:" },
-        AsWanted { tr: "Bütün düğümler ve iş yükleri hazır.", en: "All nodes and workloads are ready." },
+        NotInDesiredState { tr: "Şu nesneler istenen durumda değil:", en: "These objects are not in their desired state:" },
+        InDesiredState { tr: "Bütün düğümler ve iş yükleri hazır.", en: "All nodes and workloads are ready." },
         NoNodes { tr: "Küme açılıyor; henüz düğüm yok.", en: "The cluster is starting; it has no nodes yet." },
         NoApi { tr: "Burada Kubernetes yok; makineler elle yönetiliyor.", en: "There is no Kubernetes here; the machines are run by hand." },
         Latest { tr: "Son önemli olay: {what}", en: "Latest notable event: {what}" },
@@ -33,8 +33,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Rows that stand for what is left out.
-    pub enum Folded {
+    /// Summary rows for collapsed entries.
+    pub enum CollapsedRowText {
         Pods { tr: "+ {count} sistem podu (kube-system); Enter ile açın", en: "+ {count} system pods (kube-system); Enter unfolds them" },
         Objects { tr: "+ {count} sistem nesnesi; Enter ile açın", en: "+ {count} system objects; Enter unfolds them" },
         Lines { tr: "+ sistem nesneleriyle ilgili {count} satır; Enter ile açın", en: "+ {count} line(s) about system objects; Enter unfolds them" },
@@ -48,11 +48,11 @@ crate::texts! {
 
 crate::texts! {
     /// The headline of the scheduler view.
-    pub enum Placement {
-        Nobody { tr: "Çalışan zamanlayıcı yok; yeni podlar düğüm bekler.", en: "No scheduler is running, so new pods wait for a node." },
+    pub enum SchedulerHeadline {
+        NoScheduler { tr: "Çalışan zamanlayıcı yok; yeni podlar düğüm bekler.", en: "No scheduler is running, so new pods wait for a node." },
         Waits { tr: "{pod} düğüm bekliyor.", en: "{pod} is waiting for a node." },
         WaitMany { tr: "{count} pod düğüm bekliyor.", en: "{count} pods are waiting for a node." },
-        Unfit { tr: "Hiçbir düğüm uygun değil: {why}.", en: "No node is suitable: {why}." },
+        Unschedulable { tr: "Hiçbir düğüm uygun değil: {why}.", en: "No node is suitable: {why}." },
         Placed { tr: "Son karar: {pod} → {node}.", en: "Last decision: {pod} → {node}." },
         Best { tr: "Uygun {count} düğüm arasında en yüksek puanı {node} aldı.", en: "{node} had the highest score of {count} feasible nodes." },
         Tie { tr: "En yüksek puanı {count} düğüm paylaştı; kurada {node} çıktı.", en: "{count} nodes tied for the highest score; {node} was picked at random." },
@@ -63,7 +63,7 @@ crate::texts! {
 
 crate::texts! {
     /// The headline of the network view, and the state of each traffic.
-    pub enum Arrival {
+    pub enum TrafficHeadline {
         Served { tr: "İstekler yerine ulaşıyor.", en: "Requests are getting through." },
         Fails { tr: "{client}: istekler {service} servisinde kayboluyor.", en: "{client}: requests are failing at {service}." },
         OtherServed { tr: "{client}: istekler yanıtlanıyor.", en: "{client}: requests are being served." },

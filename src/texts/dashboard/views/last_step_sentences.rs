@@ -1,11 +1,14 @@
 //! One-sentence descriptions of a simulation step: sender, action and receiver.
 //!
-//! `{from}` and `{to}` are who sent and who received; `{whom}` is the receiver as Turkish needs it
-//! behind "gave", "told", "asked" (`zamanlayıcıya`). Names stand in holes and are never inflected.
+//! `{from}` is the sender and `{to}` the receiver; `{whom}` is the receiver in the Turkish dative case
+//! (`zamanlayıcıya`). Names are placeholders and are never inflected.
+
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_last_step_sentences::*;
 
 crate::texts! {
-    /// Who does something.
-    pub enum Who {
+    /// Display names of senders and receivers.
+    pub enum ActorNameText {
         ApiServer { tr: "API sunucusu", en: "the API server" },
         Scheduler { tr: "zamanlayıcı", en: "the scheduler" },
         Controllers { tr: "denetleyici", en: "the controllers" },
@@ -37,8 +40,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What one step did.
-    pub enum Step {
+    /// Descriptions of simulation steps.
+    pub enum StepDescriptionText {
         Heartbeat { tr: "{node} sesini duyurdu: yaşam sinyali API sunucusuna vardı.", en: "{node} renewed its Lease: its heartbeat reached the API server." },
         Read { tr: "{from}, API sunucusuna {object} nesnesini sordu.", en: "{from} asked the API server for {object}." },
         List { tr: "{from}, API sunucusundan {object} nesnelerinin listesini istedi.", en: "{from} asked the API server for a list of every {object}." },

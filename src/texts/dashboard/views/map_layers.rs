@@ -1,9 +1,9 @@
 //! Texts of the map's layers, countdowns and request routes.
 //!
-//! Names stand in holes and are never inflected; the suffix hangs on the noun behind them.
+//! Names are placeholders and are never inflected; Turkish suffixes attach to the following noun.
 
 crate::texts! {
-    /// What stands in the picture.
+    /// Labels in the map layers.
     pub enum LayerLabel {
         Machines { tr: "makineler", en: "machines" },
         Components { tr: "bileşenler", en: "components" },
@@ -86,17 +86,17 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What the headline says about a layer, a countdown or a route.
+    /// Headlines for layers, countdowns and routes.
     pub enum LayerHeadline {
-        MakesSet { tr: "Deployment denetleyicisi {name} için bir ReplicaSet yaratacak.", en: "The Deployment controller is to create a ReplicaSet for {name}." },
-        MakesPod { tr: "Denetleyici, API sunucusundan yeni bir {name} podu istiyor.", en: "A controller asks the API server for a new {name} pod." },
+        CreatesReplicaSet { tr: "Deployment denetleyicisi {name} için bir ReplicaSet yaratacak.", en: "The Deployment controller is to create a ReplicaSet for {name}." },
+        CreatesPod { tr: "Denetleyici, API sunucusundan yeni bir {name} podu istiyor.", en: "A controller asks the API server for a new {name} pod." },
         Schedules { tr: "{name} kaydedildi; zamanlayıcı ona bir düğüm seçiyor.", en: "{name} is stored; the scheduler chooses a node for it." },
         Prepares { tr: "{name}, {node} düğümüne bağlandı; sıra oradaki kubelet'te.", en: "{name} is bound to {node}; the kubelet there is next." },
         Pulls { tr: "{node} düğümünde runtime, {name} podunun imajını çekiyor.", en: "The runtime of {node} pulls the image of {name}." },
         Starts { tr: "{node} düğümünde runtime, {name} podunun konteynerini başlatıyor.", en: "The runtime of {node} starts the container of {name}." },
         Probes { tr: "{name} başladı; kubelet hazır olmasını bekliyor.", en: "{name} has started; the kubelet waits until it is ready." },
         Publishes { tr: "{name} hazır; denetleyici onu servisin uçlarına ekliyor.", en: "{name} is ready; a controller adds it to the Service's endpoints." },
-        Born { tr: "{name}, {node} düğümünde çalışıyor.", en: "{name} runs on {node}." },
+        Running { tr: "{name}, {node} düğümünde çalışıyor.", en: "{name} runs on {node}." },
         EvictionIn { tr: "Tahliyeye {secs} s kaldı.", en: "Eviction in {secs} s." },
         KillIn { tr: "{name} {secs} saniye içinde kapanmazsa öldürülecek.", en: "{name} is killed unless it ends within {secs} s." },
         RestartIn { tr: "{name} {secs} saniye sonra yeniden başlatılacak.", en: "{name} is restarted in {secs} s." },

@@ -4,18 +4,21 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_messages::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "İleti", en: "Messages" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "Bir nesnenin hikâyesi: her sütun bir bileşen, her ok bir ileti; zaman aşağı akar. Başka bir nesne için onu haritada ya da Nesne görünümünde seçip buraya dönün. {key_list} bütün iletileri gösterir.",
     en: "The story of one object: each column is a component, each arrow a message, and time runs down. For another object, select it on the map or under Objects and come back. {key_list} shows every message.",
 };
 
 crate::texts! {
-    /// The messages.
-    pub enum MessageWords {
+    /// Labels of the messages view.
+    pub enum MessageViewText {
         HowToRead {
             tr: "Her sütun bir süreç, her ok bir iletidir; zaman yukarıdan aşağıya akar. Okun yanında iletinin adı ve yolda geçen süre yazar; ✖ kaybolan iletidir. Bir ileti seçilince nedenleri ve sonuçları vurgulanır.",
             en: "A column is a process, an arrow a message; time runs from top to bottom. Each arrow is labelled with the message's name and its latency; ✖ marks a lost one. The causes and consequences of the selected message are highlighted.",

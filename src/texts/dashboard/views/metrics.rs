@@ -4,18 +4,21 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_metrics::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Metrik", en: "Metrics" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "Yük, podlar ve ölçekleyicinin hesabı, zaman içinde. Listesinde gecikmeler ve kuyruklar vardır.",
     en: "Load, pods and the autoscaler's calculation over time. Its list has latencies and queues.",
 };
 
 crate::texts! {
-    /// The figures.
-    pub enum FigureWords {
+    /// Labels of the metrics view.
+    pub enum MetricsViewText {
         Workloads { tr: "İstenen ve olan", en: "Desired and actual" },
         Workload { tr: "İş yükü", en: "Workload" },
         Desired { tr: "İstenen", en: "Desired" },

@@ -4,18 +4,21 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_net::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Ağ", en: "Net" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "Üstte bir isteğin yolu: ad, kural, pod, yanıt. Altında servisler, uçları ve düğümlerdeki kuralları. Bir servisi Enter ile açın: bayat kural nerede, istekler neden kayboluyor?",
     en: "At the top is the path of a request: DNS name, rule, pod, response. Below it are the Services, their endpoints and their rules on the nodes. Open a Service with Enter: where are rules stale, why are requests lost?",
 };
 
 crate::texts! {
-    /// The network.
-    pub enum NetWords {
+    /// Labels of the network view.
+    pub enum NetworkViewText {
         Service { tr: "Servis", en: "Service" },
         ReadyEnds { tr: "Hazır uç", en: "Endpoints" },
         Rules { tr: "Kurallar", en: "Rules" },

@@ -1,17 +1,18 @@
-//! Texts of one object's story in the messages view. An arrow's words are what its sender says.
+//! Texts of an object's sequence diagram in the messages view. Arrow labels are phrased from the sender's
+//! point of view.
 
 crate::texts! {
     /// The lanes, the arrows and the headline.
-    pub enum Story {
-        Says { tr: "{object} için kim kime ne dedi?", en: "Who told whom what about {object}?" },
+    pub enum ObjectHistoryText {
+        Headline { tr: "{object} için kim kime ne dedi?", en: "Who told whom what about {object}?" },
         Hidden {
             tr: "Süreölçerler ve yaşam sinyalleri gizli; {key_list} tuşu hepsini gösterir.",
             en: "Timers and heartbeats are hidden; press {key_list} to show everything.",
         },
-        SaysAll { tr: "Süreçler arasındaki bütün iletiler, en yenisi en altta.", en: "Every message between processes, the newest last." },
+        HeadlineAll { tr: "Süreçler arasındaki bütün iletiler, en yenisi en altta.", en: "Every message between processes, the newest last." },
         Back { tr: "{key_list} tuşu tek bir nesnenin hikâyesine döndürür.", en: "Press {key_list} to return to the story of one object." },
-        SaysFiltered { tr: "Süzgece uyan iletiler, en yenisi en altta.", en: "The messages that match the filter, the newest last." },
-        SaysNothing { tr: "Henüz anlatılacak bir nesne yok.", en: "No object has a story yet." },
+        HeadlineFiltered { tr: "Süzgece uyan iletiler, en yenisi en altta.", en: "The messages that match the filter, the newest last." },
+        HeadlineEmpty { tr: "Henüz anlatılacak bir nesne yok.", en: "No object has a story yet." },
         Nothing { tr: "Henüz kayda değer bir ileti yok.", en: "There are no notable messages yet." },
         Everything { tr: "+ Bütün iletiler: süreölçerler, yaşam sinyalleri, kiralar, etcd", en: "+ Every message: timers, heartbeats, leases, etcd" },
         LastSteps { tr: "son adımlar", en: "the last steps" },
@@ -42,10 +43,10 @@ crate::texts! {
         MarkedUnready { tr: "düğümü hazır değil; pod da hazır sayılmasın", en: "its node is not ready: mark the pod not ready" },
         Restarted { tr: "konteyner yeniden başladı ({why})", en: "the container restarted ({why})" },
         Ended { tr: "pod sona erdi: {to}", en: "the pod has ended: {to}" },
-        Trouble { tr: "sorun var: {reason}", en: "there is a problem: {reason}" },
+        Problem { tr: "sorun var: {reason}", en: "there is a problem: {reason}" },
         Denied { tr: "{user}: istek reddedildi ({code})", en: "{user}: request denied ({code})" },
-        Held { tr: "tahliye reddedildi (PodDisruptionBudget)", en: "eviction refused (PodDisruptionBudget)" },
-        Silent { tr: "düğümden ses yok: Ready=Unknown", en: "the node is silent: Ready=Unknown" },
+        EvictionRefused { tr: "tahliye reddedildi (PodDisruptionBudget)", en: "eviction refused (PodDisruptionBudget)" },
+        NodeUnknown { tr: "düğümden ses yok: Ready=Unknown", en: "the node is silent: Ready=Unknown" },
         NodeStatus { tr: "düğümün durumu: Ready={status}", en: "the node reports Ready={status}" },
     }
 }

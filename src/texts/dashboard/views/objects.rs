@@ -4,18 +4,21 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_objects::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Nesne", en: "Objects" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "API'deki nesneler, kubectl get gibi. Enter bir türü, sonra bir nesneyi açar; {key_as_yaml} YAML olarak gösterir; {key_filter} süzer.",
     en: "The objects of the API, as kubectl get lists them. Enter opens a kind, then an object; {key_as_yaml} shows it as YAML; {key_filter} filters.",
 };
 
 crate::texts! {
-    /// The objects.
-    pub enum ObjectWords {
+    /// Labels of the objects view.
+    pub enum ObjectViewText {
         Kind { tr: "Tür", en: "Kind" },
         Count { tr: "Sayı", en: "Count" },
         Summary { tr: "Durumlar", en: "States" },

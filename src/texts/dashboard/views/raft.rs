@@ -4,18 +4,21 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_raft::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Raft", en: "Raft" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "etcd üyeleri: kim lider, hangi dönemde, kimin seçim süresi ne zaman dolacak, günlükte neler kesinleşti. {key_next_event} ile bir seçimi olay olay izleyin.",
     en: "The members of etcd: who leads, in which term, whose election timeout expires when, what is committed. Follow an election with {key_next_event}.",
 };
 
 crate::texts! {
-    /// Raft.
-    pub enum RaftWords {
+    /// Labels of the Raft view.
+    pub enum RaftViewText {
         HowToRead {
             tr: "Lider girdiyi günlüğüne yazar ve kopyalar; üyelerin çoğunluğunun diskindeki girdi kesinleşir, sonra işlenir. Seçim sayacı dolan takipçi aday olur; liderden gelen her yaşam sinyali sayacı sıfırlar.",
             en: "The leader writes an entry into its log and replicates it; an entry on the disks of a majority is committed, then applied. A follower whose election timer expires becomes a candidate; every heartbeat of the leader resets the timer.",

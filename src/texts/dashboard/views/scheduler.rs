@@ -4,18 +4,21 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_scheduler::*;
+
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Zamanlayıcı", en: "Scheduler" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "Bir pod neden o düğüme gitti: önce süzgeçler düğümleri eler, sonra kalanlar puanlanır. Bir kararı Enter ile açın.",
     en: "Why a pod went to its node: filters rule nodes out, then the rest is scored. Open a decision with Enter.",
 };
 
 crate::texts! {
-    /// The scheduler.
-    pub enum SchedulerWords {
+    /// Labels of the scheduler view.
+    pub enum SchedulerViewText {
         HowToRead {
             tr: "Zamanlayıcı önce eler (Filter): podun sığmadığı ya da giremediği düğümler düşer. Sonra kalanları puanlar (Score); puanlar ağırlıklarıyla çarpılmıştır. En yüksek toplam kazanır, eşitlikte kura çekilir.",
             en: "The scheduler filters first: it removes the nodes where the pod does not fit or may not run. Then it scores the rest; the scores include the weights. The highest total wins, and a tie is broken at random.",

@@ -2,10 +2,9 @@
 
 use crate::texts::LocalizedText;
 
-/// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Sonuç", en: "Verdict" };
 
-/// What it shows, and what to try there.
+/// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
     tr: "Koşunun sonucu (geçti, başarısız ya da belirsiz), nedenleri ve varsayımları. Sonuç, koşunun sonunda verilir.",
     en: "Whether the run passed, failed or is inconclusive, with reasons and assumptions. It is given at the end of the run.",
@@ -14,7 +13,7 @@ pub const HINT: LocalizedText = LocalizedText {
 crate::texts! {
     /// The verdict on the map and in its view.
     #[non_exhaustive]
-    pub enum VerdictWords {
+    pub enum VerdictViewText {
         NotYet { tr: "Sonuç, koşunun sonunda verilir. Sona gitmek için End tuşuna basın.", en: "The verdict is given at the end of the run. The End key goes there." },
         Short { tr: "Sonuç: {status}.", en: "Verdict: {status}." },
         NoFaultSeen { tr: "Görünen bir sorun yok, ama sonuç belirsiz.", en: "No fault is seen, but the result is inconclusive." },

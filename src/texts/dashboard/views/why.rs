@@ -2,12 +2,15 @@
 
 use crate::texts::LocalizedText;
 
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_why::*;
+
 /// The page's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Neden?", en: "Why?" };
 
 crate::texts! {
-    /// Causes.
-    pub enum WhyWords {
+    /// Labels of the causal chain view.
+    pub enum CauseViewText {
         Nothing {
             tr: "Bununla ilgili bir olay görülmedi. Bir pod, düğüm ya da olay satırı seçip yeniden sorun.",
             en: "Nothing is recorded for it. Choose a pod, a node or a line of the log and ask again.",

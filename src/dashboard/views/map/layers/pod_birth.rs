@@ -74,7 +74,7 @@ fn startup_from_workload(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Opti
         steps: startup_steps(cx, &owners, false),
         done: owners.len() - usize::from(needs_replica_set),
         is_stuck: cluster.short.is_some(),
-        summary: if needs_replica_set { Says::MakesSet } else { Says::MakesPod }
+        summary: if needs_replica_set { Says::CreatesReplicaSet } else { Says::CreatesPod }
             .fill(cx.lang, &[("name", &name)]),
         name,
         ..PodStartup::default()
@@ -129,7 +129,7 @@ fn startup_from_pod(cx: &ViewContext<'_>, cluster: &ClusterPicture, pod: &Pod) -
         Some(Step::Started) => Says::Starts,
         Some(Step::Ready) => Says::Probes,
         Some(Step::Endpoint) => Says::Publishes,
-        None => Says::Born,
+        None => Says::Running,
     };
     let name = short_name(pod);
     PodStartup {

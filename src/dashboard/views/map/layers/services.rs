@@ -14,7 +14,7 @@ use crate::kernel::{OrderedSet, Span};
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Label;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::{LayerHeadline as Says, LayerLabel as W};
 use crate::traffic::TrafficGenerator;
 
@@ -170,9 +170,10 @@ fn client_tiles(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<Tile> {
         let (name, state) = (&traffic.client().name, request_routes::client_state(cx, traffic));
         let note = if state >= ElementState::Degraded {
             let lost = cx.seen.metrics.requests_of(Some(name)).1;
-            Label::Lost.fill(cx.lang, &[("count", number_format::count(cx.lang, lost))])
+            PictureLabel::Lost.fill(cx.lang, &[("count", number_format::count(cx.lang, lost))])
         } else {
-            Label::Rate.fill(cx.lang, &[("rate", number_format::rate(cx.lang, traffic.rate()))])
+            PictureLabel::Rate
+                .fill(cx.lang, &[("rate", number_format::rate(cx.lang, traffic.rate()))])
         };
         // An order may pass this Service and fail at a later one.
         let is_closed = state == ElementState::Idle
