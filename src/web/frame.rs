@@ -1,4 +1,4 @@
-//! A screen as the page draws it: rows of runs of cells, the same in sentences, and the keys.
+//! Serializes a screen for the page: rows of styled cell runs, accessible text and key hints.
 
 use prova_dashboard::app::App;
 use prova_dashboard::cells::{Hit, HitTarget, draw};
@@ -17,74 +17,76 @@ use serde_json::{Value, json};
 const BOLD: u8 = 1;
 const UNDERLINED: u8 = 2;
 /// Lines, blocks and dots, which the page draws itself since fonts leave gaps between them.
-const DRAWN: u8 = 4;
-/// A sign whose glyph may not have the width of its cells.
-const SIGN: u8 = 8;
+const CUSTOM_DRAWN: u8 = 4;
+/// A symbol whose glyph may not match its cell width.
+const SYMBOL: u8 = 8;
 
 /// Sentences beyond these are left out; a filter narrows a long list.
 const SENTENCES_MAX: usize = 500;
 
 /// Foreground, background and flags.
-type Style = (u32, u32, u8);
+type CellStyle = (u32, u32, u8);
 
-/// Draws the dashboard, and leaves in `hits` what can be clicked.
-pub(crate) fn of(app: &mut App, hits: &mut Vec<Hit>) -> Value {
+/// Renders the dashboard and stores the clickable areas in `hits`.
+pub(crate) fn render_frame(app: &mut App, hits: &mut Vec<Hit>) -> Value {
     let (screen, theme) = (app.screen(), app.look().theme);
     let (width, height) = screen.size;
     let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width, height });
     *hits = draw(&screen, theme, &mut buffer);
-    let ground = colour(theme.ground().bg.unwrap_or_default()).unwrap_or(0xff_ffff);
+    let background = to_rgb(theme.ground().bg.unwrap_or_default()).unwrap_or(0xff_ffff);
     let rows = buffer.content.chunks(usize::from(width.max(1)));
-    let rows: Vec<Value> =
-        rows.take(usize::from(height.saturating_sub(1))).map(|row| runs(row, ground)).collect();
+    let rows: Vec<Value> = rows
+        .take(usize::from(height.saturating_sub(1)))
+        .map(|row| encode_row(row, background))
+        .collect();
     let area = |hit: &Hit| {
         let Rect { x, y, width, height } = hit.area;
         json!([x, y, width, height, hit.what == HitTarget::Strip])
     };
-    let is_typing = app.is_typing() || screen.overlay.as_ref().is_some_and(|it| it.input.is_some());
+    let is_typing =
+        app.is_typing() || screen.overlay.as_ref().is_some_and(|overlay| overlay.input.is_some());
     let hints = screen.bar.iter().filter(|hint| hint.key != "q").chain([&screen.more]);
     json!({
         "rows": rows,
-        "ground": ground,
+        "ground": background,
         "hits": hits.iter().map(area).collect::<Vec<_>>(),
-        "keys": hints.map(key).collect::<Vec<_>>(),
+        "keys": hints.map(key_hint_json).collect::<Vec<_>>(),
         "headline": screen.headline.says,
         "notice": screen.notice.as_ref().map(|notice| notice.letters()),
-        "sentences": (!app.is_chasing()).then(|| sentences(&screen, app.is_playing())).flatten(),
-        "chosen": chosen(&screen).filter(|_| !app.is_playing()),
+        "sentences": (!app.is_chasing()).then(|| accessible_text(&screen, app.is_playing())).flatten(),
+        "chosen": selected_line_text(&screen).filter(|_| !app.is_playing()),
         "picture": shows_picture(&screen),
         "typing": is_typing,
         "prompt": app.is_at_prompt(),
         "exercise": app.open_exercise(),
-        "run": run(app, &screen),
+        "run": run_status(app, &screen),
     })
 }
 
-/// While a run plays nobody could follow its sentences, except for what kubectl prints.
-fn sentences(screen: &Screen, is_playing: bool) -> Option<Vec<String>> {
+/// The screen reader text. It is omitted during playback, unless the console or an overlay is open.
+fn accessible_text(screen: &Screen, is_playing: bool) -> Option<Vec<String>> {
     let is_read = !is_playing || screen.console.is_some() || screen.overlay.is_some();
     let all = is_read.then(|| plain_text_renderer::sentences(screen))?;
     Some(all.into_iter().take(SENTENCES_MAX).collect())
 }
 
-/// Whether a picture is what the reader looks at. A phone then uses smaller cells, to fit it in.
+/// Whether a picture is the main content. Phones then use smaller cells to fit it.
 fn shows_picture(screen: &Screen) -> bool {
     let has_picture = screen.panels.iter().any(|panel| panel.page.picture().is_some());
     has_picture && screen.strip.is_some() && screen.overlay.is_none() && screen.console.is_none()
 }
 
-/// The sentence of the line that the reader stands on.
-fn chosen(screen: &Screen) -> Option<String> {
+fn selected_line_text(screen: &Screen) -> Option<String> {
     let panel = || screen.panels.iter().find(|panel| panel.active && panel.moved);
     let (page, stop) = match &screen.overlay {
-        Some(over) => (&over.page, over.chosen.as_ref()?),
+        Some(overlay) => (&overlay.page, overlay.chosen.as_ref()?),
         None => panel().and_then(|panel| Some((&*panel.page, panel.chosen.as_ref()?)))?,
     };
     let mut all = describe_page_with_targets(page, screen.lang).into_iter();
     all.find(|sentence| sentence.stop.as_ref() == Some(stop)).map(|sentence| sentence.text)
 }
 
-fn run(app: &App, screen: &Screen) -> Option<Value> {
+fn run_status(app: &App, screen: &Screen) -> Option<Value> {
     let timeline = app.current_branch()?.timeline;
     let (now, end) = (timeline.cursor().at, timeline.end());
     let share = u128::from(now.as_nanos()) * 10_000 / u128::from(end.as_nanos().max(1));
@@ -98,15 +100,15 @@ fn run(app: &App, screen: &Screen) -> Option<Value> {
 }
 
 /// A hint of the key bar with the keys that it names: one, or a pair such as `↑↓`.
-fn key(hint: &KeyHint) -> Value {
+fn key_hint_json(hint: &KeyHint) -> Value {
     let several = || {
         let words: Vec<&str> = hint.key.split([' ', '/']).collect();
-        let letters = || {
-            let arrows = hint.key.chars().filter(|sign| "←↑→↓".contains(*sign));
+        let chars = || {
+            let arrows = hint.key.chars().filter(|ch| "←↑→↓".contains(*ch));
             let shift = if hint.key.starts_with('⇧') { "⇧" } else { "" };
             arrows.filter_map(|arrow| parse_key(&format!("{shift}{arrow}"))).collect()
         };
-        words.into_iter().map(parse_key).collect::<Option<Vec<KeyPress>>>().unwrap_or_else(letters)
+        words.into_iter().map(parse_key).collect::<Option<Vec<KeyPress>>>().unwrap_or_else(chars)
     };
     let presses = parse_key(&hint.key).map_or_else(several, |press| vec![press]);
     let presses = presses.iter().filter(|_| !hint.said.is_empty()).map(KeyPress::to_string);
@@ -114,15 +116,15 @@ fn key(hint: &KeyHint) -> Value {
 }
 
 /// Each run is its text, its width in cells, and its style.
-fn runs(row: &[Cell], ground: u32) -> Value {
-    let mut runs: Vec<(String, usize, Style)> = Vec::new();
+fn encode_row(row: &[Cell], background: u32) -> Value {
+    let mut runs: Vec<(String, usize, CellStyle)> = Vec::new();
     let mut cells = row.iter();
     while let Some(cell) = cells.next() {
-        let (symbol, style) = (cell.symbol(), style(cell, ground));
-        let width = if style.2 & SIGN == 0 { 1 } else { Span::raw(symbol).width().max(1) };
-        // A wide sign hides the cell after it.
+        let (symbol, style) = (cell.symbol(), style(cell, background));
+        let width = if style.2 & SYMBOL == 0 { 1 } else { Span::raw(symbol).width().max(1) };
+        // A wide symbol covers the next cell.
         cells.by_ref().take(width - 1).for_each(drop);
-        match runs.last_mut().filter(|last| last.2 == style && style.2 & SIGN == 0) {
+        match runs.last_mut().filter(|last| last.2 == style && style.2 & SYMBOL == 0) {
             Some(last) => {
                 last.0.push_str(symbol);
                 last.1 += 1;
@@ -131,24 +133,24 @@ fn runs(row: &[Cell], ground: u32) -> Value {
         }
     }
     let run = |(text, width, (fg, bg, flags))| json!([text, width, fg, bg, flags]);
-    runs.into_iter().map::<Value, _>(|it: (String, usize, Style)| run(it)).collect()
+    runs.into_iter().map::<Value, _>(|cells: (String, usize, CellStyle)| run(cells)).collect()
 }
 
-fn style(cell: &Cell, ground: u32) -> Style {
-    let (fg, bg) = (colour(cell.fg).unwrap_or(0), colour(cell.bg).unwrap_or(ground));
+fn style(cell: &Cell, background: u32) -> CellStyle {
+    let (fg, bg) = (to_rgb(cell.fg).unwrap_or(0), to_rgb(cell.bg).unwrap_or(background));
     let flag = |modifier, flag| if cell.modifier.contains(modifier) { flag } else { 0 };
-    let mut letters = cell.symbol().chars();
-    let kind = match (letters.next(), letters.next()) {
+    let mut chars = cell.symbol().chars();
+    let kind = match (chars.next(), chars.next()) {
         (Some(..'\u{250}'), None) => 0,
-        (Some('\u{2500}'..='\u{259f}' | '\u{2800}'..='\u{28ff}'), None) => DRAWN,
-        _ => SIGN,
+        (Some('\u{2500}'..='\u{259f}' | '\u{2800}'..='\u{28ff}'), None) => CUSTOM_DRAWN,
+        _ => SYMBOL,
     };
     let flags = kind | flag(Modifier::BOLD, BOLD) | flag(Modifier::UNDERLINED, UNDERLINED);
     if cell.modifier.contains(Modifier::REVERSED) { (bg, fg, flags) } else { (fg, bg, flags) }
 }
 
-/// `0xRRGGBB`; none where a terminal would choose.
-fn colour(colour: Color) -> Option<u32> {
+/// Converts to `0xRRGGBB`. Returns `None` for terminal-defined colors.
+fn to_rgb(colour: Color) -> Option<u32> {
     let (red, green, blue) = if let Color::Rgb(red, green, blue) = colour {
         (red, green, blue)
     } else if let Color::Indexed(index) = colour {

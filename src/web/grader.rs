@@ -1,4 +1,4 @@
-//! Grades the open exercise one seed at a time, so that the worker answers keys in between.
+//! Grades the open exercise one seed at a time, so that the worker stays responsive.
 
 use std::ops::RangeInclusive;
 
@@ -13,32 +13,32 @@ use prova_texts::Key as _;
 use prova_texts::dashboard::exercise_panel::ExercisePanelText;
 use serde_json::{Value, json};
 
-use crate::store::Store;
+use crate::store::BrowserStore;
 
 #[derive(Debug, Default)]
-pub(crate) struct Grader {
+pub(crate) struct IncrementalGrader {
     pub(crate) exercise: Option<Exercise>,
-    job: Option<Job>,
+    job: Option<GradingPhase>,
     /// A file was saved, and has no verdict yet.
     is_uncounted: bool,
 }
 
 #[derive(Debug)]
-enum Job {
+enum GradingPhase {
     FirstSeed,
     /// The further seeds. The learner waits for them only if the first has passed.
     Seeds {
         work: Box<Submission>,
-        left: RangeInclusive<u64>,
+        remaining: RangeInclusive<u64>,
         is_awaited: bool,
     },
 }
 
-impl Grader {
-    /// Lays out the files of an exercise and grades what is there.
-    pub(crate) fn open(&mut self, id: &str, app: &mut App, store: &mut Store) {
+impl IncrementalGrader {
+    /// Creates the exercise's files and starts grading them.
+    pub(crate) fn open(&mut self, id: &str, app: &mut App, store: &mut BrowserStore) {
         let exercise = localized_exercise(id, app.look().lang).and_then(|loaded| loaded.value);
-        *self = Grader { exercise, ..Grader::default() };
+        *self = IncrementalGrader { exercise, ..IncrementalGrader::default() };
         let Some(exercise) = &self.exercise else { return };
         let Ok(()) = hosting::create_exercise_files(exercise, store);
         if let Some(notice) = exercise.legacy_format_notice(store) {
@@ -47,8 +47,8 @@ impl Grader {
         self.restart(app, store, false);
     }
 
-    /// The start again; what the learner had is kept under other names.
-    pub(crate) fn reset(&mut self, app: &mut App, store: &mut Store) {
+    /// Restores the starter files, keeping backups of the learner's versions.
+    pub(crate) fn reset(&mut self, app: &mut App, store: &mut BrowserStore) {
         let Some(exercise) = &self.exercise else { return };
         let Ok(old) = hosting::back_up_learner_files(exercise, store);
         let Ok(()) = hosting::create_exercise_files(exercise, store);
@@ -58,64 +58,79 @@ impl Grader {
         app.tell(Role::Mark, ExercisePanelText::WasReset.fill(app.look().lang, &args));
     }
 
-    /// Grades anew if the file belongs to the open exercise; `is_saved` counts it as an attempt.
-    pub(crate) fn changed(&mut self, file: &str, app: &mut App, store: &Store, is_saved: bool) {
-        if self.exercise.as_ref().is_some_and(|it| it.watched_files().iter().any(|own| own == file))
+    /// Regrades if the file belongs to the open exercise. `is_saved` counts it as an attempt.
+    pub(crate) fn on_file_changed(
+        &mut self,
+        file: &str,
+        app: &mut App,
+        store: &BrowserStore,
+        is_saved: bool,
+    ) {
+        if self
+            .exercise
+            .as_ref()
+            .is_some_and(|exercise| exercise.watched_files().iter().any(|path| path == file))
         {
             self.restart(app, store, is_saved);
         }
     }
 
-    fn restart(&mut self, app: &mut App, store: &Store, is_saved: bool) {
+    fn restart(&mut self, app: &mut App, store: &BrowserStore, is_saved: bool) {
         let Some(exercise) = &self.exercise else { return };
         app.set_revision(RevisionStatus::from_workspace(exercise, store));
         app.news(GradingUpdate::Judging);
         self.is_uncounted |= is_saved;
-        self.job = Some(Job::FirstSeed);
+        self.job = Some(GradingPhase::FirstSeed);
     }
 
-    /// Forgets an exercise that the learner has left.
-    pub(crate) fn follow(&mut self, app: &App) {
-        if self.exercise.as_ref().map(|it| it.id.as_str()) != app.open_exercise() {
-            *self = Grader::default();
+    pub(crate) fn clear_if_closed(&mut self, app: &App) {
+        if self.exercise.as_ref().map(|exercise| exercise.id.as_str()) != app.open_exercise() {
+            *self = IncrementalGrader::default();
         }
     }
 
-    /// Plays one seed; one that nobody waits for only if `is_idle`. True if it did.
-    pub(crate) fn step(&mut self, app: &mut App, store: &Store, is_idle: bool) -> bool {
+    /// Grades one seed and returns whether it did. Background seeds run only if `is_idle`.
+    pub(crate) fn step(&mut self, app: &mut App, store: &BrowserStore, is_idle: bool) -> bool {
         let is_due = is_idle || self.is_awaited();
         let (Some(exercise), lang) = (&self.exercise, app.look().lang) else { return false };
         let Some(job) = self.job.take_if(|_| is_due) else { return false };
         match job {
-            Job::FirstSeed => {
+            GradingPhase::FirstSeed => {
                 let is_saved = std::mem::take(&mut self.is_uncounted);
-                let (news, more) = hosting::grade(exercise, store, lang, is_saved);
-                let is_awaited = matches!(&news, GradingUpdate::Judged { attempt, .. } if attempt.verdict.passed());
-                let seeds = |work| Job::Seeds { work, left: MORE_SEEDS, is_awaited };
+                let (update, more) = hosting::grade(exercise, store, lang, is_saved);
+                let is_awaited = matches!(&update, GradingUpdate::Judged { attempt, .. } if attempt.verdict.passed());
+                let seeds = |work| GradingPhase::Seeds { work, remaining: MORE_SEEDS, is_awaited };
                 self.job = more.map(Box::new).map(seeds);
-                app.news(news);
+                app.news(update);
             }
-            Job::Seeds { work, mut left, is_awaited } => {
-                let Some(seed) = left.next() else { return false };
+            GradingPhase::Seeds { work, mut remaining, is_awaited } => {
+                let Some(seed) = remaining.next() else { return false };
                 app.news(hosting::grade_seed(exercise, &work, seed, lang));
-                self.job = (!left.is_empty()).then_some(Job::Seeds { work, left, is_awaited });
+                self.job = (!remaining.is_empty()).then_some(GradingPhase::Seeds {
+                    work,
+                    remaining,
+                    is_awaited,
+                });
             }
         }
         true
     }
 
     pub(crate) fn is_awaited(&self) -> bool {
-        matches!(self.job, Some(Job::FirstSeed | Job::Seeds { is_awaited: true, .. }))
+        matches!(
+            self.job,
+            Some(GradingPhase::FirstSeed | GradingPhase::Seeds { is_awaited: true, .. })
+        )
     }
 
     /// How many seeds are done, of how many; null if nothing is graded.
     pub(crate) fn progress(&self) -> Value {
-        let all = MORE_SEEDS.count() + 1;
+        let total = MORE_SEEDS.count() + 1;
         let done = match &self.job {
             None => return Value::Null,
-            Some(Job::FirstSeed) => 0,
-            Some(Job::Seeds { left, .. }) => all - left.clone().count(),
+            Some(GradingPhase::FirstSeed) => 0,
+            Some(GradingPhase::Seeds { remaining, .. }) => total - remaining.clone().count(),
         };
-        json!({ "done": done, "all": all, "awaited": self.is_awaited() })
+        json!({ "done": done, "all": total, "awaited": self.is_awaited() })
     }
 }

@@ -14,33 +14,33 @@ use prova_texts::Lang;
 use serde_json::{Value, json};
 
 use crate::frame;
-use crate::grader::Grader;
+use crate::grader::IncrementalGrader;
 use crate::link_limits::STEPS_MAX;
-use crate::protocol::{Input, Output, Request, Start};
-use crate::store::Store;
+use crate::protocol::{PageCommand, PageInput, PageRequest, StartRequest};
+use crate::store::BrowserStore;
 
-/// The most real time that one tick makes up for.
+/// The maximum real time that one tick can catch up.
 const TICK_MILLIS_MAX: u64 = 250;
 
 #[derive(Debug)]
-pub(crate) struct Host {
+pub(crate) struct BrowserHost {
     pub(crate) app: App,
-    pub(crate) store: Store,
-    pub(crate) grader: Grader,
-    pub(crate) outputs: Vec<Output>,
-    /// The digest that a link names for the moment that is being played to.
+    pub(crate) store: BrowserStore,
+    pub(crate) grader: IncrementalGrader,
+    pub(crate) outputs: Vec<PageCommand>,
+    /// The digest that the link being opened expects at its target time.
     pub(crate) expected_digest: Option<String>,
-    /// The steps that a link may play.
+    /// The maximum number of steps that a link may run.
     pub(crate) link_steps: u64,
-    /// What is left of them while a link opens.
+    /// The remaining step budget while a link opens.
     pub(crate) link_steps_left: Option<u64>,
     /// [`App::done`] when the session was last stored, and the name of its file.
     pub(crate) session: Option<([usize; 3], String)>,
     /// [`App::done`] of a session that is too large to be stored, until it is downloaded.
     pub(crate) unstored: Option<[usize; 3]>,
-    /// The run of which the reader was told that.
+    /// The run for which the size warning was already shown.
     pub(crate) warned_run: Option<usize>,
-    /// Stored files of a later version, of which the reader was told.
+    /// Stored files with a newer format that the user was already warned about.
     pub(crate) refused: BTreeSet<&'static str>,
     hits: Vec<Hit>,
     is_dirty: bool,
@@ -50,18 +50,18 @@ fn theme(is_dark: bool) -> &'static Theme {
     Theme::named(if is_dark { "dark" } else { "light" }).unwrap_or(&THEMES[0])
 }
 
-impl Host {
-    pub(crate) fn start(start: Start) -> Host {
-        let look = DisplayOptions {
+impl BrowserHost {
+    pub(crate) fn start(start: StartRequest) -> BrowserHost {
+        let options = DisplayOptions {
             lang: Lang::from_code(&start.lang).unwrap_or_default(),
             theme: theme(start.dark),
             still: start.still,
             ..DisplayOptions::default()
         };
-        let mut host = Host {
-            app: App::new(look, prova_course::LearnerProgress::default()),
-            store: Store::new(start.files),
-            grader: Grader::default(),
+        let mut host = BrowserHost {
+            app: App::new(options, prova_course::LearnerProgress::default()),
+            store: BrowserStore::new(start.files),
+            grader: IncrementalGrader::default(),
             outputs: Vec::new(),
             expected_digest: None,
             link_steps: start.link_steps.unwrap_or(STEPS_MAX).min(STEPS_MAX),
@@ -74,7 +74,7 @@ impl Host {
             is_dirty: true,
         };
         host.app.set_in_browser();
-        host.resize(start.size.unwrap_or(look.size));
+        host.resize(start.size.unwrap_or(options.size));
         host.merge_progress();
         host.merge_lessons(false);
         host.open_link(&start.fragment, false);
@@ -85,62 +85,64 @@ impl Host {
         self.app.look().lang
     }
 
-    /// Shows a message above the screen, until the reader closes it.
-    pub(crate) fn message(&mut self, text: String, bad: bool) {
-        self.outputs.push(Output::Message { text, bad, anyway: None });
+    /// Shows a message above the screen until the user closes it.
+    pub(crate) fn show_message(&mut self, text: String, bad: bool) {
+        self.outputs.push(PageCommand::Message { text, bad, anyway: None });
     }
 
     pub(crate) fn warn(&mut self, text: String) {
-        self.message(text, true);
+        self.show_message(text, true);
     }
 
-    /// The page shows the key bar as buttons, so that row lies below its edge.
+    /// Adds a hidden row for the key bar, which the page shows as buttons.
     fn resize(&mut self, (columns, rows): (u16, u16)) {
         self.app.resize(columns.clamp(1, FRAME_COLUMNS), rows.clamp(1, FRAME_ROWS) + 1);
     }
 
-    pub(crate) fn handle(&mut self, request: Request) {
+    pub(crate) fn handle(&mut self, request: PageRequest) {
         let was_dirty = std::mem::replace(&mut self.is_dirty, true);
-        let is_query = matches!(request, Request::Check { .. } | Request::Address);
+        let is_query = matches!(request, PageRequest::Check { .. } | PageRequest::Address);
         self.is_dirty = was_dirty || !is_query;
         match request {
-            Request::Tick { millis, idle } => self.is_dirty = self.tick(millis, idle) || was_dirty,
-            Request::Size(columns, rows) => self.resize((columns, rows)),
-            Request::Dark(is_dark) => self.app.display_options_mut().theme = theme(is_dark),
-            Request::Link { fragment, anyway } => self.open_link(&fragment, anyway),
-            Request::Address => self.address(),
-            Request::Share => self.share(),
-            Request::Download => self.download(),
-            Request::Add { files, purpose } => self.add(files, purpose),
-            Request::Import(files) => self.import_uploads(files),
-            Request::Check { name, text } => self.check(&name, &text),
-            Request::Save { name, text } => self.write(&name, &text),
-            Request::Edited(text) => self.edited(text),
-            Request::Stored { name, text, conflict } => {
-                self.stored_elsewhere(&name, text, conflict);
+            PageRequest::Tick { millis, idle } => {
+                self.is_dirty = self.tick(millis, idle) || was_dirty
             }
-            Request::Input(input) => self.input(input),
+            PageRequest::Size(columns, rows) => self.resize((columns, rows)),
+            PageRequest::Dark(is_dark) => self.app.display_options_mut().theme = theme(is_dark),
+            PageRequest::Link { fragment, anyway } => self.open_link(&fragment, anyway),
+            PageRequest::Address => self.update_address(),
+            PageRequest::Share => self.share(),
+            PageRequest::Download => self.download(),
+            PageRequest::Add { files, purpose } => self.add_files(files, purpose),
+            PageRequest::Import(files) => self.import_uploads(files),
+            PageRequest::Check { name, text } => self.check(&name, &text),
+            PageRequest::Save { name, text } => self.write(&name, &text),
+            PageRequest::Edited(text) => self.finish_kubectl_edit(text),
+            PageRequest::Stored { name, text, conflict } => {
+                self.on_storage_changed(&name, text, conflict);
+            }
+            PageRequest::Input(input) => self.handle_input(input),
         }
     }
 
-    fn input(&mut self, input: Input) {
-        // The reader's own move leads elsewhere than a link.
+    fn handle_input(&mut self, input: PageInput) {
+        // User input diverges from the link, so skip the digest check.
         self.expected_digest = None;
         match input {
-            Input::Key(name) => {
+            PageInput::Key(name) => {
                 parse_key(&name).into_iter().for_each(|press| self.app.press(press))
             }
-            Input::Type(text) => {
-                for letter in text.chars().filter(|letter| !letter.is_control()) {
-                    self.app.press(KeyPress::letter(letter));
+            PageInput::Type(text) => {
+                for ch in text.chars().filter(|ch| !ch.is_control()) {
+                    self.app.press(KeyPress::letter(ch));
                 }
             }
-            Input::Paste(text) => self.app.paste(&text),
-            Input::Button(name) => self.button(&name),
-            Input::Click { column, row } => {
+            PageInput::Paste(text) => self.app.paste(&text),
+            PageInput::Button(name) => self.press_button(&name),
+            PageInput::Click { column, row } => {
                 hosting::click(&mut self.app, &self.hits, (column, row), false);
             }
-            Input::Choose(number) => {
+            PageInput::Choose(number) => {
                 if let Some((focus, stop)) =
                     plain_text_renderer::sentence_target(&self.app.screen(), number)
                 {
@@ -148,16 +150,16 @@ impl Host {
                     self.app.point(focus, &stop);
                 }
             }
-            Input::Scroll(lines) => {
+            PageInput::Scroll(lines) => {
                 let command = if lines < 0 { Command::Up } else { Command::Down };
                 (0..lines.unsigned_abs().min(FRAME_ROWS)).for_each(|_| self.app.command(command));
             }
-            Input::Scrub(share) => self.app.scrub(share),
-            Input::Stop => self.app.stop_seeking(),
+            PageInput::Scrub(share) => self.app.scrub(share),
+            PageInput::Stop => self.app.stop_seeking(),
         }
     }
 
-    fn button(&mut self, name: &str) {
+    fn press_button(&mut self, name: &str) {
         match find_binding_by_name(name).map(|row| row.command) {
             Some(Command::Lessons) => self.app.go_home(),
             Some(command) => self.app.press_button(command),
@@ -167,22 +169,22 @@ impl Host {
 
     /// True if the screen has changed.
     fn tick(&mut self, millis: u64, is_idle: bool) -> bool {
-        let passed = Span::millis(millis.min(TICK_MILLIS_MAX));
-        let has_moved = self.app.is_busy() && self.app.tick(passed);
+        let elapsed = Span::millis(millis.min(TICK_MILLIS_MAX));
+        let has_moved = self.app.is_busy() && self.app.tick(elapsed);
         self.count_link_steps(self.app.steps_per_tick());
         let is_idle = is_idle && !self.app.is_busy();
         self.grader.step(&mut self.app, &self.store, is_idle) || has_moved
     }
 
-    /// Carries out the dashboard's effects. The response has a frame if it is wanted and new.
+    /// Executes pending effects and builds the response, with a frame if one is needed and has changed.
     pub(crate) fn respond(&mut self, draws: bool) -> Value {
-        self.is_dirty |= self.carry_out() | self.compare_digests();
+        self.is_dirty |= self.execute_effects() | self.compare_digests();
         self.link_steps_left.take_if(|_| !self.app.is_chasing());
         let app = &mut self.app;
         let is_settled = !app.is_busy() && !self.grader.is_awaited();
         let frame = (self.is_dirty && (draws || is_settled)).then(|| {
             self.is_dirty = false;
-            frame::of(app, &mut self.hits)
+            frame::render_frame(app, &mut self.hits)
         });
         let explores = app.is_busy() && !app.is_playing();
         json!({

@@ -20,41 +20,40 @@ use prova_run::scenario::{Overrides, load};
 use prova_texts::Key as _;
 use prova_texts::escaping::shell_quote;
 
-use crate::effects::EDITED;
-use crate::host::Host;
-use crate::moments::self_contained;
-use crate::progress::kind_of;
-use crate::protocol::{Output, Purpose, Upload};
-use crate::texts::Web;
+use crate::effects::KUBECTL_EDIT_FILE;
+use crate::host::BrowserHost;
+use crate::moments::inline_files;
+use crate::progress::progress_file_for;
+use crate::protocol::{PageCommand, Upload, UploadPurpose};
+use crate::texts::WebMessage;
 
 /// A larger text with errors is not opened in the editor.
 const REPAIR_BYTES_MAX: usize = 2 << 20;
-/// Characters of the errors of a load that are shown in a message.
-const QUOTED_MAX: usize = 4_000;
+const MAX_ERROR_CHARS: usize = 4_000;
 
-impl Host {
-    fn decoded(&mut self, files: Vec<Upload>) -> Vec<(String, Vec<u8>)> {
+impl BrowserHost {
+    fn decode_uploads(&mut self, files: Vec<Upload>) -> Vec<(String, Vec<u8>)> {
         let mut all = Vec::new();
         for Upload { name, bytes } in files {
             match STANDARD.decode(bytes) {
                 Ok(bytes) => all.push((name, bytes)),
-                Err(_) => self.warn(Web::Unreadable.fill(self.lang(), &[("file", name)])),
+                Err(_) => self.warn(WebMessage::Unreadable.fill(self.lang(), &[("file", name)])),
             }
         }
         all
     }
 
     pub(crate) fn import_uploads(&mut self, files: Vec<Upload>) {
-        let files = self.decoded(files).into_iter();
+        let files = self.decode_uploads(files).into_iter();
         self.import(files.map(|(name, bytes)| (name, decode(bytes).text)).collect());
     }
 
-    /// Takes files in. Those that hold a progress are merged into the stored one.
-    pub(crate) fn add(&mut self, files: Vec<Upload>, purpose: Purpose) {
+    /// Adds uploaded files. Progress files are merged into the stored progress.
+    pub(crate) fn add_files(&mut self, files: Vec<Upload>, purpose: UploadPurpose) {
         let (mut names, mut progress) = (Vec::new(), Vec::new());
-        for (name, bytes) in self.decoded(files) {
+        for (name, bytes) in self.decode_uploads(files) {
             let text = String::from_utf8_lossy(&bytes);
-            if kind_of(&text).is_some() {
+            if progress_file_for(&text).is_some() {
                 progress.push((name, text.into_owned()));
             } else {
                 self.store.dropped.insert(name.clone(), bytes);
@@ -69,87 +68,99 @@ impl Host {
         let has_scenario = names.iter().any(|name| is_manifest(name) == Some(false));
         let waits = self.app.is_at_prompt() && !has_scenario;
         match purpose {
-            Purpose::Apply => {
+            UploadPurpose::Apply => {
                 let files: String =
-                    names.iter().map(|it| format!(" -f {}", shell_quote(it))).collect();
+                    names.iter().map(|name| format!(" -f {}", shell_quote(name))).collect();
                 if !self.app.run_at_prompt(&format!("apply{files}")) {
-                    self.warn(Web::NoRun.text(lang).to_owned());
+                    self.warn(WebMessage::NoRun.text(lang).to_owned());
                 }
             }
-            Purpose::Drop if !waits => self.open_files(&names),
-            Purpose::Open => self.open_files(&names),
-            Purpose::Drop | Purpose::Keep => {
-                self.app.tell(Role::Mark, Web::Added.fill(lang, &[("file", shell_quote(first))]));
+            UploadPurpose::Drop if !waits => self.open_files(&names),
+            UploadPurpose::Open => self.open_files(&names),
+            UploadPurpose::Drop | UploadPurpose::Keep => {
+                self.app.tell(
+                    Role::Mark,
+                    WebMessage::Added.fill(lang, &[("file", shell_quote(first))]),
+                );
             }
         }
     }
 
-    /// Opens manifests, a dump, a scenario or a session. What has errors goes to the editor.
+    /// Opens manifests, a dump, a scenario or a session. A file with errors opens in the editor.
     fn open_files(&mut self, names: &[String]) {
-        let (lang, overrides, sources) = (self.lang(), Overrides::default(), self.everything());
+        let (lang, overrides, sources) = (self.lang(), Overrides::default(), self.all_sources());
         let mut names: Vec<&str> = names.iter().map(String::as_str).collect();
         // A manifest that the scenario names is not applied a second time.
         let scenario = names.iter().find(|name| is_manifest(name) == Some(false));
         let scenario = scenario.and_then(|name| sources.read(name).ok()).unwrap_or_default();
-        let is_named =
-            |name: &str| ["\"", "/"].iter().any(|it| scenario.contains(&format!("{it}{name}\"")));
+        let is_named = |name: &str| {
+            ["\"", "/"].iter().any(|prefix| scenario.contains(&format!("{prefix}{name}\"")))
+        };
         names.retain(|name| is_manifest(name) == Some(false) || !is_named(name));
         let loaded = load(&names, &overrides, &sources);
-        let why: String = ron_loader::errors(&loaded, lang).chars().take(QUOTED_MAX).collect();
+        let error: String =
+            ron_loader::errors(&loaded, lang).chars().take(MAX_ERROR_CHARS).collect();
         let Some(mut plan) = loaded.value else {
-            let first = loaded.diagnostics.iter().find(|it| it.severity == Severity::Error);
+            let first =
+                loaded.diagnostics.iter().find(|diagnostic| diagnostic.severity == Severity::Error);
             let file = first.and_then(|found| loaded.files.get(found.place.file));
             let file = file.filter(|file| file.text.len() <= REPAIR_BYTES_MAX);
-            if let Some(file) = file.filter(|it| names == [it.name.as_str()]) {
+            if let Some(file) = file.filter(|file| names == [file.name.as_str()]) {
                 let (name, text) = (file.name.clone(), file.text.clone());
-                self.outputs.push(Output::Repair { name, text });
+                self.outputs.push(PageCommand::Repair { name, text });
             }
-            return self.warn(why);
+            return self.warn(error);
         };
-        let written = scenario_source(&names, &overrides, &plan, &sources);
-        // Now, while the sources know a dump without its secrets.
-        let text = written.as_ref().and_then(|it| self_contained(&it.text, &it.name, &sources));
-        let name = written.map_or_else(|| names.concat(), |it| it.name);
+        let generated = scenario_source(&names, &overrides, &plan, &sources);
+        // Do this now, while the sources hold the redacted dump.
+        let text =
+            generated.as_ref().and_then(|file| inline_files(&file.text, &file.name, &sources));
+        let name = generated.map_or_else(|| names.concat(), |file| file.name);
         let name = crate::store::file_name(&name).to_owned();
         ScenarioTranslations::of(lang).put_into(&mut plan);
         (self.expected_digest, self.link_steps_left) = (None, None);
         self.app.hush();
-        if let Err(why) =
+        if let Err(error) =
             self.app.open(LoadedScenario { name, text, plan: Arc::new(plan), lesson: None })
         {
-            self.warn(why);
+            self.warn(error);
         }
     }
 
     /// The diagnostics of a text as if it were saved.
     pub(crate) fn check(&mut self, name: &str, text: &str) {
-        let everything = self.everything();
+        let everything = self.all_sources();
         let sources =
             |file: &str| if file == name { Ok(text.to_owned()) } else { everything.read(file) };
         let exercise = self.grader.exercise.as_ref();
-        let exercise = exercise.filter(|it| it.learner_paths().iter().any(|own| own == name));
-        let (mut found, files): (Vec<Diagnostic>, _) = if let Some(exercise) = exercise {
+        let exercise =
+            exercise.filter(|exercise| exercise.learner_paths().iter().any(|path| path == name));
+        let (mut diagnostics, files): (Vec<Diagnostic>, _) = if let Some(exercise) = exercise {
             let loaded = load_submission(
                 exercise,
                 &exercise.desk_file(),
                 &WorkspaceSources { disk: &sources },
             );
             (loaded.diagnostics, loaded.files)
-        } else if name == EDITED {
+        } else if name == KUBECTL_EDIT_FILE {
             let loaded = manifests(&[name], &sources);
             (loaded.diagnostics, loaded.files)
         } else {
             let loaded = load(&[name], &Overrides::default(), &sources);
             (loaded.diagnostics, loaded.files)
         };
-        // A warning would give the answer of an exercise away, and one object of a cluster lacks all others.
-        let is_strict = exercise.is_some() || name == EDITED;
-        found.retain(|it| {
-            files.get(it.place.file).is_some_and(|file| file.name == name)
-                && (it.severity == Severity::Error || !is_strict)
+        // Show errors only: warnings would reveal an exercise's answer, or be spurious for an object checked
+        // in isolation.
+        let is_strict = exercise.is_some() || name == KUBECTL_EDIT_FILE;
+        diagnostics.retain(|diagnostic| {
+            files.get(diagnostic.place.file).is_some_and(|file| file.name == name)
+                && (diagnostic.severity == Severity::Error || !is_strict)
         });
-        let found = found.iter().take(FINDINGS_SHOWN).map(|it| to_json(it, &files, self.lang()));
-        let found = found.collect();
-        self.outputs.push(Output::Diagnostics { found });
+        let diagnostics = diagnostics
+            .iter()
+            .take(FINDINGS_SHOWN)
+            .map(|diagnostic| to_json(diagnostic, &files, self.lang()));
+        let diagnostics = diagnostics.collect();
+        self.outputs.push(PageCommand::Diagnostics { found: diagnostics });
     }
 }

@@ -36,14 +36,14 @@ use serde_json::{Value, json};
 #[cfg(target_arch = "wasm32")]
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use host::Host;
-use protocol::Request;
+use host::BrowserHost;
+use protocol::PageRequest;
 
 /// The state of one worker.
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen)]
 #[derive(Default)]
 pub struct Engine {
-    dashboard: Option<Host>,
+    dashboard: Option<BrowserHost>,
     figures: Figures,
 }
 
@@ -60,44 +60,47 @@ impl Engine {
 
     /// Answers a request. Both are JSON; a failure is `{"error": "…"}`.
     pub fn call(&mut self, request: &str) -> String {
-        let request = serde_json::from_str(request).map_err(|why| why.to_string());
-        let response = request.and_then(|request| self.answer(&request));
-        response.unwrap_or_else(|why| json!({ "error": why })).to_string()
+        let request = serde_json::from_str(request).map_err(|error| error.to_string());
+        let response = request.and_then(|request| self.handle_request(&request));
+        response.unwrap_or_else(|error| json!({ "error": error })).to_string()
     }
 }
 
 impl Engine {
-    fn answer(&mut self, request: &Value) -> Result<Value, String> {
+    fn handle_request(&mut self, request: &Value) -> Result<Value, String> {
         if let Some(name) = request["digest"].as_str() {
-            return digest(name);
+            return scenario_digest(name);
         }
         if let Some(figure) = request.get("figure") {
             return Ok(self.figures.handle(figure));
         }
         let draws = request["draw"].as_bool().unwrap_or(true);
         if let Some(start) = request.get("start") {
-            let start = protocol::Start::deserialize(start).map_err(|why| why.to_string())?;
-            return Ok(self.dashboard.insert(Host::start(start)).respond(draws));
+            let start =
+                protocol::StartRequest::deserialize(start).map_err(|error| error.to_string())?;
+            return Ok(self.dashboard.insert(BrowserHost::start(start)).respond(draws));
         }
-        let request = Request::deserialize(&request["dashboard"]).map_err(|why| why.to_string())?;
+        let request =
+            PageRequest::deserialize(&request["dashboard"]).map_err(|error| error.to_string())?;
         let host = self.dashboard.as_mut().ok_or("the dashboard was not started")?;
         host.handle(request);
         Ok(host.respond(draws))
     }
 }
 
-/// Plays a built-in scenario to its end.
-fn digest(name: &str) -> Result<Value, String> {
+/// Runs a built-in scenario to its end and returns the digest.
+fn scenario_digest(name: &str) -> Result<Value, String> {
     let loaded = load(&[&format!("scenarios/{name}.ron")], &Overrides::default(), &EmbeddedSources);
     let plan = loaded.value.ok_or_else(|| format!("no scenario is called {name}"))?;
-    let mut run = Run::new(plan.into(), RunOptions::default()).map_err(|why| why.to_string())?;
+    let mut run =
+        Run::new(plan.into(), RunOptions::default()).map_err(|error| error.to_string())?;
     Ok(json!({ "digest": run.finish().digest.to_string() }))
 }
 
 #[cfg(target_arch = "wasm32")]
 static PANIC: std::sync::OnceLock<String> = std::sync::OnceLock::new();
 
-/// The message of the panic that stopped the module. A lack of memory leaves none.
+/// The message of the panic that stopped the module. `None` after running out of memory.
 #[cfg(target_arch = "wasm32")]
 #[wasm_bindgen]
 #[must_use]

@@ -1,6 +1,6 @@
 //! The fragment of a link: `name=value` pairs, of which the long ones are compressed.
 //!
-//! A fragment is untrusted. Reading one allocates a bounded amount and touches nothing.
+//! Fragments are untrusted. Parsing uses bounded memory and has no side effects.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -8,32 +8,30 @@ use miniz_oxide::deflate::compress_to_vec_zlib;
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_zlib_with_limit};
 use prova_run::kernel::SimTime;
 
-/// Characters of a fragment.
-pub(crate) const CHARACTERS_MAX: usize = 32_000;
-/// Bytes of a compressed value, once it is unpacked.
+pub(crate) const MAX_FRAGMENT_CHARS: usize = 32_000;
+/// The maximum decompressed size of a value.
 const UNPACKED_BYTES_MAX: usize = 1 << 20;
-/// Characters of any other value.
-const WORD_MAX: usize = 80;
+/// The maximum length of an uncompressed value.
+const MAX_VALUE_CHARS: usize = 80;
 const NANOS: u64 = 1_000_000_000;
 
-/// What a fragment asks for.
 #[derive(Debug)]
-pub(crate) enum Link {
-    /// The place at which the learner stopped.
+pub(crate) enum LinkTarget {
+    /// Resumes where the learner stopped.
     Resume,
     Home,
     Lesson(String),
     Quiz(String),
     Exercise(String),
-    Moment(Box<Moment>),
+    RunLink(Box<RunLink>),
 }
 
-/// A moment of a run.
+/// A link to a point in a run.
 #[derive(Debug, Default)]
-pub(crate) struct Moment {
+pub(crate) struct RunLink {
     /// The version of Prova that made the link.
     pub(crate) version: Option<String>,
-    /// A built-in scenario; beside `text`, the one that it was made from.
+    /// A built-in scenario. If `text` is set, the scenario it was derived from.
     pub(crate) scenario: Option<String>,
     pub(crate) seed: Option<u64>,
     /// The chapter to read beside the run.
@@ -44,43 +42,42 @@ pub(crate) struct Moment {
     pub(crate) steps: Vec<String>,
     /// A time, or whatever else `--at` takes.
     pub(crate) at: Option<String>,
-    /// The count of steps, which tells the states of one instant apart.
+    /// The step count, which distinguishes states with the same time.
     pub(crate) step: Option<u64>,
     pub(crate) view: Option<String>,
     pub(crate) digest: Option<String>,
 }
 
-/// Why a fragment is not read.
 #[derive(Debug)]
-pub(crate) enum Refusal {
+pub(crate) enum LinkError {
     TooLong,
     /// The name of the value that cannot be read.
-    Damaged(String),
+    Malformed(String),
 }
 
-/// The version that a fragment names, whatever else it holds: a later one may have other names.
+/// Extracts only the version, since newer versions may use other parameters.
 pub(crate) fn version_of(fragment: &str) -> Option<String> {
-    word(fragment.split('&').find_map(|pair| pair.strip_prefix("v="))?)
+    percent_decode(fragment.split('&').find_map(|pair| pair.strip_prefix("v="))?)
 }
 
 /// Reads a fragment. Unknown names are refused unless `is_lenient`.
-pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<Link, Refusal> {
-    if fragment.len() > CHARACTERS_MAX {
-        return Err(Refusal::TooLong);
+pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<LinkTarget, LinkError> {
+    if fragment.len() > MAX_FRAGMENT_CHARS {
+        return Err(LinkError::TooLong);
     } else if fragment.is_empty() {
-        return Ok(Link::Resume);
+        return Ok(LinkTarget::Resume);
     }
-    let mut moment = Moment::default();
+    let mut moment = RunLink::default();
     for pair in fragment.split('&').filter(|pair| !pair.is_empty()) {
         let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
-        let damaged = || Refusal::Damaged(name.chars().take(WORD_MAX).collect());
-        let word = || word(value).ok_or_else(damaged);
+        let damaged = || LinkError::Malformed(name.chars().take(MAX_VALUE_CHARS).collect());
+        let word = || percent_decode(value).ok_or_else(damaged);
         let number = || value.parse::<u64>().map_err(|_| damaged());
         match name {
-            "home" => return Ok(Link::Home),
+            "home" => return Ok(LinkTarget::Home),
             "lesson" => moment.lesson = Some(word()?),
-            "quiz" => return word().map(Link::Quiz),
-            "exercise" => return word().map(Link::Exercise),
+            "quiz" => return word().map(LinkTarget::Quiz),
+            "exercise" => return word().map(LinkTarget::Exercise),
             "v" => moment.version = Some(word()?),
             "scenario" => moment.scenario = Some(word()?),
             "seed" => moment.seed = Some(number()?),
@@ -100,18 +97,21 @@ pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<Link, Refusal> {
         }
     }
     if moment.scenario.is_none() && moment.text.is_none() {
-        return moment.lesson.map(Link::Lesson).ok_or(Refusal::Damaged("scenario".to_owned()));
+        return moment
+            .lesson
+            .map(LinkTarget::Lesson)
+            .ok_or(LinkError::Malformed("scenario".to_owned()));
     }
     // A shared link begins with its version and ends with its digest, which it lacks if it was cut off.
     // A figure's link has no digest, and names its version later.
     if fragment.starts_with("v=") && moment.digest.is_none() && !is_lenient {
-        return Err(Refusal::Damaged("digest".to_owned()));
+        return Err(LinkError::Malformed("digest".to_owned()));
     }
-    Ok(Link::Moment(Box::new(moment)))
+    Ok(LinkTarget::RunLink(Box::new(moment)))
 }
 
-impl Moment {
-    pub(crate) fn fragment(&self) -> String {
+impl RunLink {
+    pub(crate) fn to_fragment(&self) -> String {
         let steps = (!self.steps.is_empty()).then(|| serde_json::json!(self.steps).to_string());
         let pairs = [
             ("v", self.version.clone()),
@@ -124,13 +124,14 @@ impl Moment {
             ("view", self.view.clone()),
             ("digest", self.digest.clone()),
         ];
-        let pairs = pairs.into_iter().filter_map(|(name, it)| Some(format!("{name}={}", it?)));
+        let pairs =
+            pairs.into_iter().filter_map(|(name, value)| Some(format!("{name}={}", value?)));
         pairs.collect::<Vec<_>>().join("&")
     }
 }
 
-/// A short value without its percent escapes.
-fn word(value: &str) -> Option<String> {
+/// Percent-decodes and validates a short value.
+fn percent_decode(value: &str) -> Option<String> {
     let mut parts = value.split('%');
     let mut bytes = parts.next()?.as_bytes().to_vec();
     for part in parts {
@@ -139,7 +140,7 @@ fn word(value: &str) -> Option<String> {
         bytes.extend(rest.bytes());
     }
     let is_word = |word: &String| {
-        (1..=WORD_MAX).contains(&word.chars().count()) && !word.contains(char::is_control)
+        (1..=MAX_VALUE_CHARS).contains(&word.chars().count()) && !word.contains(char::is_control)
     };
     String::from_utf8(bytes).ok().filter(is_word)
 }
@@ -148,24 +149,25 @@ fn pack(text: &str) -> String {
     URL_SAFE_NO_PAD.encode(compress_to_vec_zlib(text.as_bytes(), 9))
 }
 
-/// zlib's checksum notices a value that was changed on its way.
-fn unpack(name: &str, value: &str) -> Result<String, Refusal> {
-    let damaged = || Refusal::Damaged(name.to_owned());
+/// Decompresses a value. The zlib checksum detects corruption.
+fn unpack(name: &str, value: &str) -> Result<String, LinkError> {
+    let damaged = || LinkError::Malformed(name.to_owned());
     let packed = URL_SAFE_NO_PAD.decode(value).map_err(|_| damaged())?;
-    let bytes = decompress_to_vec_zlib_with_limit(&packed, UNPACKED_BYTES_MAX).map_err(|why| {
-        if why.status == TINFLStatus::HasMoreOutput { Refusal::TooLong } else { damaged() }
-    })?;
+    let bytes =
+        decompress_to_vec_zlib_with_limit(&packed, UNPACKED_BYTES_MAX).map_err(|error| {
+            if error.status == TINFLStatus::HasMoreOutput { LinkError::TooLong } else { damaged() }
+        })?;
     String::from_utf8(bytes).map_err(|_| damaged())
 }
 
-/// A time to the last nanosecond: `62.5s`.
-pub(crate) fn seconds(at: SimTime) -> String {
+/// Formats a time with nanosecond precision: `62.5s`.
+pub(crate) fn format_time(at: SimTime) -> String {
     let text = format!("{}.{:09}", at.as_nanos() / NANOS, at.as_nanos() % NANOS);
     format!("{}s", text.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// The time that [`seconds`] wrote.
-pub(crate) fn time(text: &str) -> Option<SimTime> {
+/// Parses the output of [`format_time`].
+pub(crate) fn parse_time(text: &str) -> Option<SimTime> {
     let number = text.strip_suffix('s')?;
     let (whole, part) = number.split_once('.').unwrap_or((number, ""));
     let nanos = format!("{part:0<9}").parse::<u64>().ok().filter(|_| part.len() <= 9)?;

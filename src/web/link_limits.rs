@@ -1,7 +1,7 @@
 //! The limits on the work that a link may cause.
 //!
-//! What is plainly too large is refused before it plays. A run can also grow in ways that its text does
-//! not show, through an autoscaler or a raw request, so its steps are counted too.
+//! Runs that are obviously too large are rejected up front. A run can also grow through an autoscaler or a
+//! raw request, so its steps are counted too.
 
 use prova_run::kernel::{SimTime, Span};
 use prova_run::scenario::Plan;
@@ -9,12 +9,12 @@ use prova_run::scenario::schema::Rate;
 use prova_run::scenario::steps::Action;
 use prova_texts::{Key as _, Lang};
 
-use crate::host::Host;
-use crate::texts::Web;
+use crate::host::BrowserHost;
+use crate::texts::WebMessage;
 
-/// Simulation steps that are played to reach a link's moment, and how far its run is played ahead.
+/// The maximum number of steps for reaching a link's target, and for simulating ahead.
 pub(crate) const STEPS_MAX: u64 = 3_000_000;
-/// Machines, with all that an autoscaler may add.
+/// The maximum number of machines, including those that an autoscaler may add.
 const MACHINES_MAX: u64 = 200;
 /// Virtual time.
 const HOURS_MAX: u64 = 24;
@@ -28,13 +28,13 @@ const RATE_MAX: u64 = 5_000;
 
 /// Refuses `many`, whose copies are made while the text is loaded.
 pub(crate) fn check_text(text: &str, lang: Lang) -> Result<(), String> {
-    // A comment may stand before the bracket.
+    // A comment may precede the parenthesis.
     let is_called = |rest: &str| rest.trim_start().starts_with(['(', '/']);
     let has_many = text.contains("numbers") && text.split("many").skip(1).any(is_called);
-    if has_many { Err(Web::HasMany.text(lang).to_owned()) } else { Ok(()) }
+    if has_many { Err(WebMessage::HasMany.text(lang).to_owned()) } else { Ok(()) }
 }
 
-/// Refuses a run that is too large, or a `step` of it that lies too far.
+/// Rejects a plan or target `step` that exceeds the limits.
 pub(crate) fn check_plan(plan: &Plan, step: Option<u64>, lang: Lang) -> Result<(), String> {
     let (cluster, count) = (&plan.cluster, |count: usize| u64::try_from(count).unwrap_or(u64::MAX));
     let workers =
@@ -43,49 +43,52 @@ pub(crate) fn check_plan(plan: &Plan, step: Option<u64>, lang: Lang) -> Result<(
         count(workers.sum()) + u64::from(cluster.control_planes) + u64::from(cluster.etcd);
     if machines > MACHINES_MAX || plan.until > SimTime::ZERO + Span::hours(HOURS_MAX) {
         let args = [("nodes", MACHINES_MAX.to_string()), ("hours", HOURS_MAX.to_string())];
-        return Err(Web::TooLarge.fill(lang, &args));
+        return Err(WebMessage::TooLarge.fill(lang, &args));
     }
-    let standing = cluster.snapshot.iter().flat_map(|before| &before.objects);
+    let existing = cluster.snapshot.iter().flat_map(|before| &before.objects);
     let later = plan.steps.iter().flat_map(|step| &step.objects);
-    let objects: Vec<_> = plan.objects.iter().chain(later).chain(standing).collect();
-    let written = objects.iter().filter_map(|object| u64::try_from(object.replicas()?).ok());
-    let mut replicas = written.max().unwrap_or(0);
-    let mut rate = plan.traffic.iter().map(|client| peak(&client.rate.value)).max().unwrap_or(0);
+    let objects: Vec<_> = plan.objects.iter().chain(later).chain(existing).collect();
+    let declared = objects.iter().filter_map(|object| u64::try_from(object.replicas()?).ok());
+    let mut replicas = declared.max().unwrap_or(0);
+    let mut rate =
+        plan.traffic.iter().map(|client| peak_rate(&client.rate.value)).max().unwrap_or(0);
     for step in &plan.steps {
         if let Action::Scale(scale) = &step.action.value {
             replicas = replicas.max(scale.replicas.into());
         } else if let Action::LoadChange(change) = &step.action.value {
-            rate = rate.max(peak(&change.rate.value));
+            rate = rate.max(peak_rate(&change.rate.value));
         }
     }
-    let all = [
-        (count(objects.len()), OBJECTS_MAX, Web::Objects),
-        (replicas, REPLICAS_MAX, Web::Replicas),
-        (count(plan.steps.len()), ACTIONS_MAX, Web::Actions),
-        (rate, RATE_MAX, Web::Requests),
-        (step.unwrap_or(0), STEPS_MAX, Web::Steps),
+    let limits = [
+        (count(objects.len()), OBJECTS_MAX, WebMessage::Objects),
+        (replicas, REPLICAS_MAX, WebMessage::Replicas),
+        (count(plan.steps.len()), ACTIONS_MAX, WebMessage::Actions),
+        (rate, RATE_MAX, WebMessage::Requests),
+        (step.unwrap_or(0), STEPS_MAX, WebMessage::Steps),
     ];
-    all.into_iter().find(|(found, most, _)| found > most).map_or(Ok(()), |(_, most, what)| {
-        let args = [("most", most.to_string()), ("what", what.text(lang).to_owned())];
-        Err(Web::TooMany.fill(lang, &args))
+    limits.into_iter().find(|(found, max, _)| found > max).map_or(Ok(()), |(_, max, label)| {
+        let args = [("most", max.to_string()), ("what", label.text(lang).to_owned())];
+        Err(WebMessage::TooMany.fill(lang, &args))
     })
 }
 
 /// The highest rate, in whole requests per second.
-fn peak(rate: &Rate) -> u64 {
+fn peak_rate(rate: &Rate) -> u64 {
     let thousandths = rate.curve(false).points.into_iter().map(|(_, rate)| rate).max();
     thousandths.unwrap_or(0).div_ceil(1_000)
 }
 
-impl Host {
-    /// Counts steps that were played towards a link's moment, and stops the seek at the limit.
-    pub(crate) fn count_link_steps(&mut self, played: u64) {
+impl BrowserHost {
+    /// Charges steps to the link's budget and stops the seek when it is exhausted.
+    pub(crate) fn count_link_steps(&mut self, steps: u64) {
         let left = self.link_steps_left.filter(|_| self.app.is_chasing());
-        self.link_steps_left = left.map(|left| left.saturating_sub(played));
+        self.link_steps_left = left.map(|left| left.saturating_sub(steps));
         if self.link_steps_left.take_if(|left| *left == 0).is_some() {
             self.expected_digest = None;
             self.app.stop_seeking();
-            self.warn(Web::Stopped.fill(self.lang(), &[("most", self.link_steps.to_string())]));
+            self.warn(
+                WebMessage::Stopped.fill(self.lang(), &[("most", self.link_steps.to_string())]),
+            );
         }
     }
 }

@@ -11,15 +11,15 @@ use prova_dashboard::hosting::{self, LESSONS_FILE, PROGRESS_FILE};
 use prova_run::scenario::format_version::NewerFormatVersion;
 use prova_texts::Key as _;
 
-use crate::host::Host;
+use crate::host::BrowserHost;
 use crate::store::file_name;
-use crate::texts::Web;
+use crate::texts::WebMessage;
 
 /// The manifest that the page's editor stores.
-const TYPED: &str = "manifest.yaml";
+const EDITOR_MANIFEST: &str = "manifest.yaml";
 
-/// Whether a text is a progress in the exercises or the lessons, and the name of its stored file.
-pub(crate) fn kind_of(text: &str) -> Option<&'static str> {
+/// If `text` is exercise or lesson progress, returns the name of its storage file.
+pub(crate) fn progress_file_for(text: &str) -> Option<&'static str> {
     let has = |field: &str| text.lines().any(|line| line.trim_start().starts_with(field));
     let is_ron = text.trim_start().starts_with('(') && has("version:");
     [("exercises:", PROGRESS_FILE), ("chapters:", LESSONS_FILE)]
@@ -35,15 +35,15 @@ fn stored_name(name: &str) -> Option<String> {
         [file, id, ..] if embedded_assets::exercise_ids().contains(id) && !file.is_empty() => {
             Some(format!("{WORKSPACE_DIR}/{id}/{file}"))
         }
-        [TYPED, ..] => Some(TYPED.to_owned()),
+        [EDITOR_MANIFEST, ..] => Some(EDITOR_MANIFEST.to_owned()),
         _ => None,
     }
 }
 
-impl Host {
-    /// A stored file as a value; none if it is of a later format version. A damaged one is set aside,
-    /// and `recover` gets its text.
-    fn stored<T: Default>(
+impl BrowserHost {
+    /// Parses a stored file, or returns `None` for a newer format. A corrupt file is renamed and passed to
+    /// `recover`.
+    fn load_stored<T: Default>(
         &mut self,
         file: &'static str,
         read: fn(&str) -> Option<T>,
@@ -54,13 +54,15 @@ impl Host {
         };
         if NewerFormatVersion::from_text(&text, VERSION).is_some() {
             if self.refused.insert(file) {
-                self.warn(Web::Later.fill(self.lang(), &[("file", file)]));
+                self.warn(WebMessage::NewerVersion.fill(self.lang(), &[("file", file)]));
             }
             return None;
         }
         read(&text).or_else(|| {
-            let aside = self.store.set_aside(file, ".bozuk")?;
-            self.warn(Web::SetAside.fill(self.lang(), &[("file", file), ("aside", &aside)]));
+            let backup = self.store.rename_with_suffix(file, ".bozuk")?;
+            self.warn(
+                WebMessage::BackedUp.fill(self.lang(), &[("file", file), ("aside", &backup)]),
+            );
             Some(recover(&text))
         })
     }
@@ -68,7 +70,7 @@ impl Host {
     fn update_progress(&mut self, change: impl FnOnce(&mut LearnerProgress, &LearnerProgress)) {
         let recover = |text: &str| recover(PROGRESS_FILE, text.as_bytes()).progress;
         let read = |text: &str| parse(PROGRESS_FILE, text).value;
-        let Some(mut stored) = self.stored(PROGRESS_FILE, read, recover) else { return };
+        let Some(mut stored) = self.load_stored(PROGRESS_FILE, read, recover) else { return };
         let before = self.store.text(PROGRESS_FILE).map(|_| stored.clone()).unwrap_or_default();
         change(&mut stored, self.app.progress());
         if stored != before {
@@ -79,22 +81,22 @@ impl Host {
 
     /// Stores the record of one exercise.
     pub(crate) fn save_record(&mut self, id: &str) {
-        self.update_progress(|stored, own| hosting::merge_record(stored, own, id));
+        self.update_progress(|stored, current| hosting::merge_record(stored, current, id));
     }
 
-    /// Gives the stored progress and the dashboard's what each lacks of the other.
+    /// Merges the stored and in-memory progress in both directions.
     pub(crate) fn merge_progress(&mut self) {
         self.update_progress(LearnerProgress::merge);
     }
 
-    /// The same for the lessons; the place of this tab counts. Only `is_due` stores the result, or two
-    /// tabs would answer each other for ever.
-    pub(crate) fn merge_lessons(&mut self, is_due: bool) {
+    /// Merges lesson progress, keeping this tab's position. Saves only if `should_save`, so that two tabs do
+    /// not trigger each other forever.
+    pub(crate) fn merge_lessons(&mut self, should_save: bool) {
         let stored =
-            self.stored(LESSONS_FILE, LessonProgress::parse, |_| LessonProgress::default());
+            self.load_stored(LESSONS_FILE, LessonProgress::parse, |_| LessonProgress::default());
         let Some(mut merged) = stored else { return };
         merged.take(self.app.lessons());
-        if is_due {
+        if should_save {
             self.store.put(LESSONS_FILE, &merged.to_text());
         }
         self.app.set_lessons(merged);
@@ -105,10 +107,10 @@ impl Host {
         Some(LessonProgress::parse(self.store.text(LESSONS_FILE)?)?.last)
     }
 
-    /// Takes in a file as another tab has stored it.
-    pub(crate) fn stored_elsewhere(&mut self, name: &str, text: Option<String>, conflict: bool) {
+    /// Handles a file change made by another tab.
+    pub(crate) fn on_storage_changed(&mut self, name: &str, text: Option<String>, conflict: bool) {
         let is_removed = text.is_none();
-        self.store.mirror(name, text);
+        self.store.update_cache(name, text);
         match name {
             PROGRESS_FILE | LESSONS_FILE if is_removed => {}
             PROGRESS_FILE => self.merge_progress(),
@@ -117,67 +119,70 @@ impl Host {
                 if let Some(exercise) = &self.grader.exercise {
                     let Ok(()) = hosting::create_exercise_files(exercise, &mut self.store);
                 }
-                self.grader.changed(name, &mut self.app, &self.store, false);
+                self.grader.on_file_changed(name, &mut self.app, &self.store, false);
             }
         }
     }
 
     /// Merges files of the installed program, or of an export, into the stored ones.
     pub(crate) fn import(&mut self, files: Vec<(String, String)>) {
-        let (lang, mut lines, mut taken, mut is_bad) = (self.lang(), Vec::new(), 0, false);
+        let (lang, mut lines, mut imported, mut is_bad) = (self.lang(), Vec::new(), 0, false);
         for (name, text) in files {
             let is_copy = file_name(&name).contains(".bozuk");
-            let outcome = match (kind_of(&text).filter(|_| !is_copy), stored_name(&name)) {
+            let outcome = match (progress_file_for(&text).filter(|_| !is_copy), stored_name(&name))
+            {
                 (Some(kind), _) => self.import_progress(kind, &text),
                 (None, Some(stored)) => {
                     lines.extend(self.import_work(&stored, &text));
-                    taken += 1;
+                    imported += 1;
                     continue;
                 }
-                (None, None) => Web::NotImported,
+                (None, None) => WebMessage::NotImported,
             };
-            is_bad |= outcome != Web::Merged;
+            is_bad |= outcome != WebMessage::Merged;
             lines.push(outcome.fill(lang, &[("file", &name)]));
         }
-        if taken > 0 {
-            lines.push(Web::Taken.fill(lang, &[("count", taken.to_string())]));
+        if imported > 0 {
+            lines.push(WebMessage::Imported.fill(lang, &[("count", imported.to_string())]));
         }
-        self.message(lines.join("\n"), is_bad);
+        self.show_message(lines.join("\n"), is_bad);
     }
 
-    fn import_progress(&mut self, kind: &str, text: &str) -> Web {
+    fn import_progress(&mut self, kind: &str, text: &str) -> WebMessage {
         if NewerFormatVersion::from_text(text, VERSION).is_some() {
-            return Web::Later;
+            return WebMessage::NewerVersion;
         } else if kind == PROGRESS_FILE {
-            let Some(progress) = parse(kind, text).value else { return Web::Unreadable };
+            let Some(progress) = parse(kind, text).value else { return WebMessage::Unreadable };
             self.app.merge_progress(&progress);
             self.merge_progress();
         } else {
-            let Some(mut lessons) = LessonProgress::parse(text) else { return Web::Unreadable };
-            // An older copy must not replace a guess that was made here, or how it went.
-            let mut own = self.app.lessons().clone();
-            lessons.last.retain(|_| own.last.is_empty());
-            for (id, local) in &own.chapters {
+            let Some(mut lessons) = LessonProgress::parse(text) else {
+                return WebMessage::Unreadable;
+            };
+            // An older copy must not overwrite local predictions or their results.
+            let mut current = self.app.lessons().clone();
+            lessons.last.retain(|_| current.last.is_empty());
+            for (id, local) in &current.chapters {
                 lessons.of(id).guesses.retain(|name, _| !local.guesses.contains_key(name));
             }
-            own.take(&lessons);
-            self.app.set_lessons(own);
+            current.take(&lessons);
+            self.app.set_lessons(current);
             self.merge_lessons(true);
         }
-        Web::Merged
+        WebMessage::Merged
     }
 
-    /// Stores a file unless another text has its name; then it goes beside that, which is said.
+    /// Stores an imported file. On a conflict, uses another name and returns a notice.
     fn import_work(&mut self, name: &str, text: &str) -> Option<String> {
-        if self.store.work(name).is_none_or(|own| own == text) {
-            self.store.put_alone(name, text);
-            self.grader.changed(name, &mut self.app, &self.store, false);
+        if self.store.user_text(name).is_none_or(|current| current == text) {
+            self.store.put_single(name, text);
+            self.grader.on_file_changed(name, &mut self.app, &self.store, false);
             return None;
         }
-        let wanted = format!("{name}.gelen");
-        let is_known = self.store.text(&wanted) == Some(text);
-        let aside = if is_known { wanted } else { self.store.unused(&wanted, "") };
-        self.store.put_alone(&aside, text);
-        Some(Web::Beside.fill(self.lang(), &[("file", name), ("aside", &aside)]))
+        let preferred = format!("{name}.gelen");
+        let is_known = self.store.text(&preferred) == Some(text);
+        let backup = if is_known { preferred } else { self.store.unused_name(&preferred, "") };
+        self.store.put_single(&backup, text);
+        Some(WebMessage::ImportConflict.fill(self.lang(), &[("file", name), ("aside", &backup)]))
     }
 }

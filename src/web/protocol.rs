@@ -1,4 +1,4 @@
-//! The requests of the dashboard's page, and what the host asks of it.
+//! The messages between the dashboard page and its worker.
 
 use std::collections::BTreeMap;
 
@@ -7,13 +7,14 @@ use serde::{Deserialize, Serialize};
 /// The first request.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub(crate) struct Start {
+#[serde(rename = "Start")]
+pub(crate) struct StartRequest {
     pub(crate) lang: String,
     pub(crate) size: Option<(u16, u16)>,
     pub(crate) dark: bool,
     /// The reader prefers reduced motion.
     pub(crate) still: bool,
-    /// What the browser has stored, by name.
+    /// The files in browser storage, by name.
     pub(crate) files: BTreeMap<String, String>,
     /// The fragment of the address, without `#`.
     pub(crate) fragment: String,
@@ -28,27 +29,29 @@ pub(crate) struct Upload {
     pub(crate) bytes: String,
 }
 
-/// What becomes of files that are added.
+/// How uploaded files are used.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Purpose {
-    /// At the kubectl prompt they wait for `-f`; elsewhere they are opened.
+#[serde(rename = "Purpose")]
+pub(crate) enum UploadPurpose {
+    /// Keeps the files for `-f` at the kubectl prompt, and opens them otherwise.
     Drop,
-    /// They are opened as a new run.
+    /// Opens the files as a new run.
     Open,
-    /// They are applied to the open run.
+    /// Applies the files to the open run.
     Apply,
-    /// They wait for `-f`.
+    /// Keeps the files for a later `-f`.
     Keep,
 }
 
 /// A key, a click or a button.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Input {
+#[serde(rename = "Input")]
+pub(crate) enum PageInput {
     /// A key by its name: `Enter`, `shift+right`.
     Key(String),
-    /// Letters, one key each.
+    /// Text, sent as one key press per character.
     Type(String),
     Paste(String),
     /// A button, by the English name of its command.
@@ -57,29 +60,30 @@ pub(crate) enum Input {
         column: u16,
         row: u16,
     },
-    /// A sentence of the text version, from 1.
+    /// Selects a sentence of the accessible text by 1-based index.
     Choose(usize),
     Scroll(i16),
-    /// A share of the timeline, of 10,000.
+    /// Seeks to a timeline position from 0 to 10,000.
     Scrub(u64),
     /// Ends a seek where it is.
     Stop,
 }
 
-/// Every later request.
+/// A request after startup.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Request {
+#[serde(rename = "Request")]
+pub(crate) enum PageRequest {
     /// Columns and rows.
     Size(u16, u16),
     Dark(bool),
-    Input(Input),
-    /// Real time has passed; `idle` allows grading that nobody waits for.
+    Input(PageInput),
+    /// Real time has passed. `idle` allows background grading.
     Tick {
         millis: u64,
         idle: bool,
     },
-    /// Opens a link; `anyway`, even if it is of another version.
+    /// Opens a link. `anyway` ignores a version mismatch.
     Link {
         fragment: String,
         anyway: bool,
@@ -90,7 +94,7 @@ pub(crate) enum Request {
     Download,
     Add {
         files: Vec<Upload>,
-        purpose: Purpose,
+        purpose: UploadPurpose,
     },
     /// Merges progress and exercise files into the stored ones.
     Import(Vec<Upload>),
@@ -106,7 +110,7 @@ pub(crate) enum Request {
     },
     /// The end of `kubectl edit`.
     Edited(String),
-    /// Another tab has changed a stored file; with `conflict`, instead of our last write.
+    /// Another tab changed a stored file. `conflict` means that its write won over ours.
     Stored {
         name: String,
         text: Option<String>,
@@ -116,16 +120,16 @@ pub(crate) enum Request {
 
 /// A file for the editor.
 #[derive(Debug, Serialize)]
-pub(crate) struct Document {
+pub(crate) struct EditorDocument {
     pub(crate) name: String,
     pub(crate) text: String,
     pub(crate) readonly: bool,
 }
 
-/// Something that the page is to do.
+/// A command for the page.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "snake_case", tag = "do")]
-pub(crate) enum Output {
+pub(crate) enum PageCommand {
     /// Shows a message; `anyway` is a fragment that the reader may still open.
     Message {
         text: String,
@@ -135,7 +139,7 @@ pub(crate) enum Output {
     /// Opens the files of an exercise in the editor.
     Edit {
         name: String,
-        files: Vec<Document>,
+        files: Vec<EditorDocument>,
     },
     /// Opens a text that could not be loaded.
     Repair {
@@ -158,7 +162,7 @@ pub(crate) enum Output {
     Address {
         fragment: String,
     },
-    /// Shows links: to the moment, or else why there is none, and to the lesson or exercise.
+    /// Shows the link to the current time (or the reason there is none), and the lesson or exercise link.
     Share {
         moment: Option<String>,
         why: Option<String>,

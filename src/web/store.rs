@@ -12,30 +12,31 @@ use prova_run::scenario::source::{ReadError, Sources};
 use prova_run::scenario::text_encoding::decode;
 
 #[derive(Debug, Default)]
-pub(crate) struct Store {
+pub(crate) struct BrowserStore {
     files: BTreeMap<String, String>,
     /// Names whose text the page has yet to store, or to remove.
     changed: BTreeSet<String>,
-    /// Handouts. They are stored with the first change in their folder, so that looking writes nothing.
+    /// Unmodified starter files. They are persisted with the first change in their folder, so that viewing
+    /// writes nothing.
     handouts: BTreeSet<String>,
-    /// They last as long as the tab.
+    /// Dropped files, kept only for the lifetime of the tab.
     pub(crate) dropped: BTreeMap<String, Vec<u8>>,
-    /// The number of a run, and the files of its `apply` steps as they were applied: a dump is without
-    /// its secrets, and a later file of the same name changes nothing.
+    /// A run's ID and the files of its `apply` steps as applied: dumps are redacted, and later uploads do not
+    /// affect them.
     applied: (usize, BTreeMap<String, String>),
 }
 
-impl Store {
-    pub(crate) fn new(files: BTreeMap<String, String>) -> Store {
-        Store { files, ..Store::default() }
+impl BrowserStore {
+    pub(crate) fn new(files: BTreeMap<String, String>) -> BrowserStore {
+        BrowserStore { files, ..BrowserStore::default() }
     }
 
     pub(crate) fn text(&self, name: &str) -> Option<&str> {
         self.files.get(name).map(String::as_str)
     }
 
-    /// The text of a file, unless it is a handout that nobody has changed.
-    pub(crate) fn work(&self, name: &str) -> Option<&str> {
+    /// The text of a file, unless it is an unmodified starter file.
+    pub(crate) fn user_text(&self, name: &str) -> Option<&str> {
         self.text(name).filter(|_| !self.handouts.contains(name))
     }
 
@@ -57,23 +58,23 @@ impl Store {
         self.dropped.get(name).cloned().or_else(|| text().map(|text| text.as_bytes().to_vec()))
     }
 
-    /// Stores a file without the handouts beside it.
-    pub(crate) fn put_alone(&mut self, name: &str, text: &str) {
-        if self.work(name) != Some(text) {
-            self.mirror(name, Some(text.to_owned()));
+    /// Stores a file without persisting the starter files in its folder.
+    pub(crate) fn put_single(&mut self, name: &str, text: &str) {
+        if self.user_text(name) != Some(text) {
+            self.update_cache(name, Some(text.to_owned()));
             self.changed.insert(name.to_owned());
         }
     }
 
     pub(crate) fn put(&mut self, name: &str, text: &str) {
-        self.put_alone(name, text);
-        let beside = |other: &String| folder(other) == folder(name);
-        self.changed.extend(self.handouts.iter().filter(|other| beside(other)).cloned());
-        self.handouts.retain(|other| !beside(other));
+        self.put_single(name, text);
+        let is_sibling = |other: &String| folder(other) == folder(name);
+        self.changed.extend(self.handouts.iter().filter(|other| is_sibling(other)).cloned());
+        self.handouts.retain(|other| !is_sibling(other));
     }
 
-    /// Takes note of what the browser has stored already.
-    pub(crate) fn mirror(&mut self, name: &str, text: Option<String>) {
+    /// Records a change that the browser has already persisted.
+    pub(crate) fn update_cache(&mut self, name: &str, text: Option<String>) {
         self.handouts.remove(name);
         match text {
             Some(text) => self.files.insert(name.to_owned(), text),
@@ -81,22 +82,23 @@ impl Store {
         };
     }
 
-    /// The first of `wanted`, `wanted-2` … that no file has.
-    pub(crate) fn unused(&self, wanted: &str, ending: &str) -> String {
-        let numbered = (2_u64..).map(|number| format!("{wanted}-{number}{ending}"));
-        let mut names = std::iter::once(format!("{wanted}{ending}")).chain(numbered);
+    /// The first unused name among `stem`, `stem-2`, and so on.
+    pub(crate) fn unused_name(&self, stem: &str, extension: &str) -> String {
+        let numbered = (2_u64..).map(|number| format!("{stem}-{number}{extension}"));
+        let mut names = std::iter::once(format!("{stem}{extension}")).chain(numbered);
         names.find(|name| !self.files.contains_key(name)).unwrap_or_default()
     }
 
     /// Renames a file by adding `suffix`; returns the new name.
-    pub(crate) fn set_aside(&mut self, name: &str, suffix: &str) -> Option<String> {
-        let (text, aside) = (self.files.remove(name)?, self.unused(&format!("{name}{suffix}"), ""));
+    pub(crate) fn rename_with_suffix(&mut self, name: &str, suffix: &str) -> Option<String> {
+        let (text, backup) =
+            (self.files.remove(name)?, self.unused_name(&format!("{name}{suffix}"), ""));
         self.changed.insert(name.to_owned());
-        self.put(&aside, &text);
-        Some(aside)
+        self.put(&backup, &text);
+        Some(backup)
     }
 
-    /// What the page must store, once each; none removes a file.
+    /// Takes the pending writes. `None` deletes a file.
     pub(crate) fn take_writes(&mut self) -> BTreeMap<String, Option<String>> {
         let changed = std::mem::take(&mut self.changed).into_iter();
         changed.map(|name| (name.clone(), self.files.get(&name).cloned())).collect()
@@ -112,14 +114,14 @@ pub(crate) fn file_name(name: &str) -> &str {
     name.rsplit('/').next().unwrap_or(name)
 }
 
-impl Sources for Store {
+impl Sources for BrowserStore {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         let text = self.text(name).or_else(|| embedded_assets::text(name));
         text.map(str::to_owned).ok_or(ReadError::NotFound)
     }
 }
 
-impl FileStore for Store {
+impl FileStore for BrowserStore {
     type Error = Infallible;
 
     fn sources(&self) -> &dyn Sources {
@@ -131,7 +133,7 @@ impl FileStore for Store {
     }
 
     fn create(&mut self, name: &str, text: &str) -> Result<(), Infallible> {
-        if self.work(name).is_some() { Ok(()) } else { self.replace(name, text) }
+        if self.user_text(name).is_some() { Ok(()) } else { self.replace(name, text) }
     }
 
     fn replace(&mut self, name: &str, text: &str) -> Result<(), Infallible> {
@@ -141,26 +143,26 @@ impl FileStore for Store {
     }
 
     fn move_to_backup(&mut self, name: &str) -> Result<Option<String>, Infallible> {
-        Ok(self.set_aside(name, ".eski"))
+        Ok(self.rename_with_suffix(name, ".eski"))
     }
 }
 
-/// Every text that the user's own scenario may name: dropped, stored or built in.
-pub(crate) struct Everything<'s> {
-    store: &'s Store,
-    /// What was read so far; dumps without their secrets, in place of the originals.
+/// The files available to a user's scenario: dropped, stored or built in.
+pub(crate) struct BrowserSources<'s> {
+    store: &'s BrowserStore,
+    /// The files read so far, with dumps replaced by their redacted versions.
     texts: Cell<BTreeMap<String, String>>,
 }
 
-impl<'s> Everything<'s> {
-    pub(crate) fn of(store: &'s Store) -> Everything<'s> {
-        Everything { store, texts: Cell::default() }
+impl<'s> BrowserSources<'s> {
+    pub(crate) fn new(store: &'s BrowserStore) -> BrowserSources<'s> {
+        BrowserSources { store, texts: Cell::default() }
     }
 
-    /// The same for a link, a download or a stored session of a run.
-    pub(crate) fn of_run(store: &'s Store, run: Option<usize>) -> Everything<'s> {
+    /// The sources for exporting a run, with its files as they were applied.
+    pub(crate) fn for_run(store: &'s BrowserStore, run: Option<usize>) -> BrowserSources<'s> {
         let applied = (run == Some(store.applied.0)).then(|| store.applied.1.clone());
-        Everything { store, texts: Cell::new(applied.unwrap_or_default()) }
+        BrowserSources { store, texts: Cell::new(applied.unwrap_or_default()) }
     }
 
     pub(crate) fn into_texts(self) -> BTreeMap<String, String> {
@@ -168,7 +170,7 @@ impl<'s> Everything<'s> {
     }
 }
 
-impl Sources for Everything<'_> {
+impl Sources for BrowserSources<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         let texts = self.texts.take();
         let text = texts.get(name).cloned();
@@ -177,7 +179,7 @@ impl Sources for Everything<'_> {
         // A session of the installed program names its files as seen from `.prova`.
         let stored =
             || WorkspaceSources { disk: self.store }.read(name.trim_start_matches("../")).ok();
-        // A browser tells the names of dropped files without their folders.
+        // Browsers report dropped files without their directory.
         let found = text.or_else(|| dropped(name)).or_else(stored);
         let found = found.or_else(|| dropped(file_name(name))).ok_or(ReadError::NotFound)?;
         self.keep_instead(name, &found);

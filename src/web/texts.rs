@@ -1,8 +1,7 @@
 //! The messages of the browser's host, in Turkish and English.
 
 prova_texts::texts! {
-    /// What the host tells the reader.
-    pub(crate) enum Web {
+    pub(crate) enum WebMessage {
         Damaged {
             tr: "Bu bağlantı bozuk ya da eksik kopyalanmış (`{part}` okunamıyor). Bağlantıyı yeniden isteyin.",
             en: "This link is damaged or was not copied whole (`{part}` cannot be read). Ask for the link again.",
@@ -66,17 +65,17 @@ prova_texts::texts! {
         Added { tr: "Dosya eklendi. Kullanmak için: kubectl apply -f {file}", en: "The file was added. To use it: kubectl apply -f {file}" },
         Downloaded { tr: "{file} indirildi. Açmak için: prova dashboard {file}", en: "{file} was downloaded. To open it: prova dashboard {file}" },
         Unreadable { tr: "{file} okunamıyor.", en: "{file} cannot be read." },
-        Later {
+        NewerVersion {
             tr: "{file} daha yeni bir Prova sürümüyle yazılmış; okunmuyor ve değiştirilmiyor.",
             en: "{file} was written by a later version of Prova; it is neither read nor changed.",
         },
-        SetAside {
+        BackedUp {
             tr: "{file} bozuktu. Okunabilen kayıtlar korundu; dosyanın eski hâli: {aside}",
             en: "{file} was damaged. Its readable records were kept; the file as it was: {aside}",
         },
         Merged { tr: "{file} buradaki ilerlemeyle birleştirildi.", en: "{file} was merged with the progress here." },
-        Taken { tr: "İçe aktarılan dosya sayısı: {count}", en: "Files imported: {count}" },
-        Beside {
+        Imported { tr: "İçe aktarılan dosya sayısı: {count}", en: "Files imported: {count}" },
+        ImportConflict {
             tr: "Buradaki {file} farklı olduğu için korundu; içe aktarılan dosyanın adı: {aside}",
             en: "{file} differs here and was kept; the imported file is {aside}",
         },

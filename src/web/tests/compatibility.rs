@@ -4,7 +4,7 @@ use prova_course::{ExerciseState, learner_progress};
 use prova_dashboard::hosting::PROGRESS_FILE;
 use serde_json::json;
 
-use crate::page::{Files, Page, upload};
+use crate::page::{StoredFiles, TestPage, upload};
 
 const KEY_PREFIX: &str = "prova:file:";
 const SESSION: &str = ".prova/oturum.ron";
@@ -13,14 +13,14 @@ fn repository_file(path: &str) -> String {
     std::fs::read_to_string(format!("{}/../../{path}", env!("CARGO_MANIFEST_DIR"))).expect(path)
 }
 
-fn sample(name: &str) -> Files {
+fn sample(name: &str) -> StoredFiles {
     let text = repository_file(&format!("tests/compatibility/0.2.0/browser/{name}"));
     serde_json::from_str(&text).expect("a JSON object of strings")
 }
 
 /// Opens a link as a reader does who confirms the notice about another version.
-fn open_link(name: &str) -> Page {
-    let mut page = Page::open(&sample("links.json")[name]);
+fn open_link(name: &str) -> TestPage {
+    let mut page = TestPage::open(&sample("links.json")[name]);
     if page.frame["run"].is_null() {
         let fragment = page.output("message")["anyway"].clone();
         page.send(json!({"link": {"fragment": fragment, "anyway": true}}));
@@ -28,13 +28,13 @@ fn open_link(name: &str) -> Page {
     page
 }
 
-fn stored_files() -> Files {
+fn stored_files() -> StoredFiles {
     let entries = sample("local-storage.json").into_iter();
     entries.map(|(key, text)| (key.replacen(KEY_PREFIX, "", 1), text)).collect()
 }
 
 #[track_caller]
-fn assert_prints(page: &mut Page, command: &str, expected: &str) {
+fn assert_prints(page: &mut TestPage, command: &str, expected: &str) {
     page.enter(command);
     assert!(page.screen().contains(expected), "{}", page.screen());
 }
@@ -61,12 +61,12 @@ fn a_link_with_a_manifest_restores_its_pod_and_the_label_set_on_it() {
 fn browser_storage_restores_the_lesson_the_progress_and_the_edited_file() {
     let script = repository_file("book/theme/dashboard-storage.js");
     assert!(script.contains(&format!("{KEY_PREFIX:?}")), "the page reads keys with another prefix");
-    let lesson = Page::with(stored_files(), "");
+    let lesson = TestPage::with_files(stored_files(), "");
     let screen = lesson.screen();
     assert!(screen.contains("Chapter 2 ") && screen.contains(" 2/"), "{screen}");
     assert_eq!(lesson.files, stored_files());
 
-    let mut page = Page::with(stored_files(), "exercise=09-a");
+    let mut page = TestPage::with_files(stored_files(), "exercise=09-a");
     page.button("edit");
     assert!(page.output("edit")["files"].to_string().contains("app: my-guess"));
     let progress = learner_progress::parse(PROGRESS_FILE, &page.files[PROGRESS_FILE]).value;
@@ -75,7 +75,7 @@ fn browser_storage_restores_the_lesson_the_progress_and_the_edited_file() {
 
 #[test]
 fn a_session_in_browser_storage_replays_its_request() {
-    let mut page = Page::with(stored_files(), "home");
+    let mut page = TestPage::with_files(stored_files(), "home");
     let session = upload(SESSION, &page.files[SESSION]);
     page.send(json!({"add": {"files": [session], "purpose": "open"}}));
     page.enter(":goto 25s");

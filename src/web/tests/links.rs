@@ -1,4 +1,4 @@
-//! Links and downloaded sessions: what they replay, and what they cannot do.
+//! Tests the replay and the limits of links and downloaded sessions.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -9,16 +9,16 @@ use prova_run::scenario::{Overrides, load};
 use prova_web::Engine;
 use serde_json::{Value, json};
 
-use crate::page::{Files, MANIFEST, Page, text, upload};
+use crate::page::{MANIFEST, StoredFiles, TestPage, text, upload};
 
-fn with_text(scenario: &str) -> String {
+fn text_fragment(scenario: &str) -> String {
     let packed = miniz_oxide::deflate::compress_to_vec_zlib(scenario.as_bytes(), 6);
     format!("text={}", URL_SAFE_NO_PAD.encode(packed))
 }
 
-/// A run with another seed, a fault and a write of kubectl, standing within an instant.
-fn changed() -> Page {
-    let mut page = Page::open("scenario=first-pod&at=20s&view=objects");
+/// A run with another seed, a fault and a kubectl write, paused between events of the same time.
+fn modified_run() -> TestPage {
+    let mut page = TestPage::open("scenario=first-pod&at=20s&view=objects");
     page.enter(":seed 7");
     page.enter(":crash(node(\"n1\"))");
     page.enter(":kubectl create configmap mine --from-literal=a=b");
@@ -29,23 +29,23 @@ fn changed() -> Page {
 
 #[test]
 fn a_link_replays_forks_faults_and_kubectl_to_the_same_digest_and_stores_nothing() {
-    let mut page = changed();
+    let mut page = modified_run();
     let link = page.link();
     assert!(
         link.contains("&scenario=first-pod&seed=7&do=") && link.contains("view=objects"),
         "{link}"
     );
-    let mut opened = Page::open(&link);
+    let mut opened = TestPage::open(&link);
     assert_eq!(opened.digest(), page.digest());
     assert!(text(&opened.frame["notice"]).contains("the same digest"));
-    assert_eq!(opened.files, Files::new());
-    assert_eq!(Page::open(&opened.link()).digest(), page.digest(), "it can be shared again");
-    assert_ne!(Page::open("scenario=first-pod&seed=7&at=25s").digest(), page.digest());
+    assert_eq!(opened.files, StoredFiles::new());
+    assert_eq!(TestPage::open(&opened.link()).digest(), page.digest(), "it can be shared again");
+    assert_ne!(TestPage::open("scenario=first-pod&seed=7&at=25s").digest(), page.digest());
 }
 
 #[test]
-fn the_downloaded_and_the_stored_session_play_to_the_same_end() {
-    let mut page = changed();
+fn downloaded_and_stored_sessions_replay_to_the_same_digest() {
+    let mut page = modified_run();
     page.send(json!({"add": {"files": [upload("my pod.yaml", MANIFEST)], "purpose": "keep"}}));
     page.enter(":apply(\"my pod.yaml\")");
     page.send(json!({"input": {"scrub": 10_000}}));
@@ -61,77 +61,77 @@ fn the_downloaded_and_the_stored_session_play_to_the_same_end() {
         let report = Run::new(plan.into(), RunOptions::default()).expect("a cluster").finish();
         assert_eq!(report.digest.to_string(), page.digest(), "{name}");
     }
-    assert_eq!(Page::open(&page.link()).digest(), page.digest());
+    assert_eq!(TestPage::open(&page.link()).digest(), page.digest());
 }
 
 #[test]
 fn a_session_of_the_installed_program_opens_with_the_files_that_it_names() {
     let session = r#"(title: "t", until: "30s", apply: ["../mine.yaml", "../scenarios/manifests/shop/cache.yaml"])"#;
     let files = [upload("oturum.ron", session)];
-    let mut page = Page::open("home");
+    let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": [upload("mine.yaml", MANIFEST)], "purpose": "keep"}}));
     page.send(json!({"add": {"files": files, "purpose": "drop"}}));
     page.enter(":goto 20s");
-    assert_eq!(Page::open(&page.link()).digest(), page.digest());
+    assert_eq!(TestPage::open(&page.link()).digest(), page.digest());
 }
 
 #[test]
 fn a_dropped_scenario_with_its_manifests_applies_each_once() {
     let scenario = r#"(title: "t", until: "30s", apply: ["manifests/mine.yaml"])"#;
     let files = [upload("s.ron", scenario), upload("mine.yaml", MANIFEST)];
-    let mut page = Page::open("home");
+    let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": files, "purpose": "drop"}}));
     page.send(json!("download"));
     assert_eq!(text(&page.output("download")["text"]).matches("name: mine").count(), 1);
 }
 
 #[test]
-fn a_pasted_manifest_travels_in_the_link() {
-    let mut page = Page::open("home");
+fn link_embeds_a_pasted_manifest() {
+    let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": [upload("pasted.yaml", MANIFEST)], "purpose": "drop"}}));
     page.enter(":goto 20s");
-    let mut opened = Page::open(&page.link());
+    let mut opened = TestPage::open(&page.link());
     assert_eq!(opened.digest(), page.digest());
     opened.enter(":kubectl get pods");
     assert!(opened.screen().contains("mine "), "{}", opened.screen());
 }
 
 #[test]
-fn a_link_that_is_cut_off_or_changed_says_so() {
-    let link = changed().link();
+fn truncated_or_modified_link_reports_an_error() {
+    let link = modified_run().link();
     for end in (link.find('&').expect("a version") + 1..link.len()).step_by(7) {
-        let message = Page::open(&link[..end]).message();
+        let message = TestPage::open(&link[..end]).message();
         assert!(message.contains("damaged"), "{end}: {message}");
     }
     let other_seed = link.replace("seed=7", "seed=8");
-    assert!(Page::open(&other_seed).message().contains("differs from the one that was shared"));
+    assert!(TestPage::open(&other_seed).message().contains("differs from the one that was shared"));
     for fragment in ["nonsense", "scenario=%zz", "seed=1", "scenario=first-pod&seed=-1"] {
-        assert!(Page::open(fragment).message().contains("damaged"), "{fragment}");
+        assert!(TestPage::open(fragment).message().contains("damaged"), "{fragment}");
     }
     for fragment in ["scenario=no-such", "scenario=first-pod&lesson=99", "lesson=99", "exercise=0"]
     {
-        assert!(Page::open(fragment).message().contains("does not have"), "{fragment}");
+        assert!(TestPage::open(fragment).message().contains("does not have"), "{fragment}");
     }
 }
 
 #[test]
-fn a_link_of_another_version_plays_only_when_asked() {
-    let mut page = Page::open("v=9.9.9-12345678&scenario=first-pod&new=1&at=5s");
+fn link_from_another_version_requires_confirmation() {
+    let mut page = TestPage::open("v=9.9.9-12345678&scenario=first-pod&new=1&at=5s");
     let message = page.output("message");
     assert!(text(&message["text"]).contains("9.9.9") && page.frame["run"].is_null());
     page.send(json!({"link": {"fragment": message["anyway"], "anyway": true}}));
-    assert_eq!(page.digest(), Page::open("scenario=first-pod&at=5s").digest());
+    assert_eq!(page.digest(), TestPage::open("scenario=first-pod&at=5s").digest());
 }
 
 #[test]
 fn a_link_is_bounded_in_length_size_machines_and_time() {
     let long = format!("scenario={}", "a".repeat(40_000));
-    for fragment in [long, with_text(&" ".repeat(2 << 20))] {
-        assert!(Page::open(&fragment).message().contains("too large"));
+    for fragment in [long, text_fragment(&" ".repeat(2 << 20))] {
+        assert!(TestPage::open(&fragment).message().contains("too large"));
     }
-    let wide = r#"(title: "t", until: "1m", cluster: (nodes: [(name: "n", count: 300)]))"#;
-    for scenario in [wide, r#"(title: "t", until: "25h")"#] {
-        let mut page = Page::open(&with_text(scenario));
+    let large = r#"(title: "t", until: "1m", cluster: (nodes: [(name: "n", count: 300)]))"#;
+    for scenario in [large, r#"(title: "t", until: "25h")"#] {
+        let mut page = TestPage::open(&text_fragment(scenario));
         let message = page.message();
         assert!(
             message.contains("at most 200 machines") && page.frame["run"].is_null(),
@@ -143,7 +143,7 @@ fn a_link_is_bounded_in_length_size_machines_and_time() {
 #[test]
 fn a_link_is_bounded_in_objects_replicas_steps_and_requests() {
     let shop = r#"apply: ["scenarios/manifests/shop/frontend.yaml"]"#;
-    let step = |words: &str| format!(r#"(at: "10s", do: {words}),"#);
+    let step = |action: &str| format!(r#"(at: "10s", do: {action}),"#);
     let client =
         |rps| format!(r#"traffic: [(name: "c", service: "frontend", rate: constant({rps}))]"#);
     let map =
@@ -168,21 +168,25 @@ fn a_link_is_bounded_in_objects_replicas_steps_and_requests() {
             "`many`",
         ),
     ];
-    for (fields, said) in cases {
-        let mut page = Page::open(&with_text(&format!(r#"(title: "t", until: "1m", {fields})"#)));
+    for (fields, expected) in cases {
+        let mut page =
+            TestPage::open(&text_fragment(&format!(r#"(title: "t", until: "1m", {fields})"#)));
         let message = page.message();
-        assert!(message.starts_with("A link may") && message.contains(said), "{said}: {message}");
-        assert!(page.frame["run"].is_null(), "{said}");
+        assert!(
+            message.starts_with("A link may") && message.contains(expected),
+            "{expected}: {message}"
+        );
+        assert!(page.frame["run"].is_null(), "{expected}");
     }
     let allowed = format!(r#"(title: "t", until: "1m", {shop}, {})"#, client(5_000));
-    assert!(!Page::open(&with_text(&allowed)).frame["run"].is_null());
+    assert!(!TestPage::open(&text_fragment(&allowed)).frame["run"].is_null());
 }
 
 #[test]
-fn a_link_stops_at_its_limit_of_steps_and_says_so() {
-    let day = with_text(r#"(title: "t", until: "24h")"#);
+fn link_stops_at_the_step_limit_with_a_warning() {
+    let day = text_fragment(r#"(title: "t", until: "24h")"#);
     for at in ["86000s", "first%20NodeNotReady"] {
-        let mut page = Page::starting(Files::new(), &format!("{day}&at={at}"), Some(45_000));
+        let mut page = TestPage::start(StoredFiles::new(), &format!("{day}&at={at}"), Some(45_000));
         assert_eq!(page.state["seeking"], true, "{at}: the first response does not wait for it");
         page.settle();
         assert!(page.message().contains("not reached in 45000 simulation steps"), "{at}");
@@ -194,8 +198,8 @@ fn a_link_stops_at_its_limit_of_steps_and_says_so() {
 
 #[test]
 fn stop_ends_the_seek_of_a_link() {
-    let link = with_text(r#"(title: "t", until: "24h")"#) + "&at=86000s";
-    let mut page = Page::starting(Files::new(), &link, None);
+    let link = text_fragment(r#"(title: "t", until: "24h")"#) + "&at=86000s";
+    let mut page = TestPage::start(StoredFiles::new(), &link, None);
     page.call(&json!({"dashboard": {"input": "stop"}}));
     assert_eq!(page.state["seeking"], false);
     assert!(!page.frame["run"].is_null());
@@ -208,14 +212,14 @@ fn the_link_of_a_figure_names_its_version_and_opens() {
     let request = json!({"figure": {"spec": spec, "at": 10_000}}).to_string();
     let frame: Value = serde_json::from_str(&Engine::new().call(&request)).expect("JSON");
     let link = text(&frame["link"]);
-    let page = Page::open(&link);
-    assert_eq!(page.digest(), Page::open("scenario=first-pod&at=10s").digest());
+    let page = TestPage::open(&link);
+    assert_eq!(page.digest(), TestPage::open("scenario=first-pod&at=10s").digest());
     assert!(page.outputs.is_empty(), "{:?}", page.outputs);
-    assert!(Page::open(&link.replace("&v=", "&v=9")).message().contains("was made with"));
+    assert!(TestPage::open(&link.replace("&v=", "&v=9")).message().contains("was made with"));
 }
 
 #[test]
-fn the_secrets_of_an_applied_dump_reach_no_link_stored_file_or_download() {
+fn dump_secrets_are_redacted_in_links_storage_and_downloads() {
     // "marked-secret" in Base64.
     const MARKED: &str = "bWFya2VkLXNlY3JldA==";
     let export = format!(
@@ -223,7 +227,7 @@ fn the_secrets_of_an_applied_dump_reach_no_link_stored_file_or_download() {
          resourceVersion: \"812\"\n  uid: 0b0e7c52-6f0c-4a4e-9d55-0a3c1d2e4f60\ndata:\n  password: {MARKED}\n"
     );
     let add = json!({"add": {"files": [upload("s.yaml", &export)], "purpose": "keep"}});
-    let mut page = Page::open("scenario=first-pod&at=20s");
+    let mut page = TestPage::open("scenario=first-pod&at=20s");
     page.send(add.clone());
     page.enter(":apply(\"s.yaml\")");
     // Adding the file again must not bring its secrets back.
@@ -237,27 +241,27 @@ fn the_secrets_of_an_applied_dump_reach_no_link_stored_file_or_download() {
     page.send(json!("download"));
     let downloaded = text(&page.output("download")["text"]);
     let stored = page.files.values().cloned().collect();
-    for kept in [String::from_utf8(linked).expect("text"), downloaded, stored] {
-        assert!(kept.contains("name: exported") && !kept.contains(MARKED), "{kept}");
+    for exported in [String::from_utf8(linked).expect("text"), downloaded, stored] {
+        assert!(exported.contains("name: exported") && !exported.contains(MARKED), "{exported}");
     }
-    assert_eq!(Page::open(&link).digest(), page.digest());
+    assert_eq!(TestPage::open(&link).digest(), page.digest());
 }
 
 #[test]
 fn a_link_reads_no_stored_file() {
-    let files = Files::from([("alistirmalar/x/own.yaml".to_owned(), MANIFEST.to_owned())]);
-    let link = with_text(r#"(title: "t", until: "1m", apply: ["alistirmalar/x/own.yaml"])"#);
-    assert!(Page::with(files, &link).message().contains("cannot be loaded"));
+    let files = StoredFiles::from([("alistirmalar/x/own.yaml".to_owned(), MANIFEST.to_owned())]);
+    let link = text_fragment(r#"(title: "t", until: "1m", apply: ["alistirmalar/x/own.yaml"])"#);
+    assert!(TestPage::with_files(files, &link).message().contains("cannot be loaded"));
 }
 
 #[test]
 fn links_to_lessons_quizzes_and_exercises_open_them_and_store_nothing() {
-    for (fragment, shown) in
+    for (fragment, expected) in
         [("lesson=3", "How a Pod Is Born"), ("quiz=3", "1) "), ("exercise=09-a", "Service")]
     {
-        let page = Page::open(fragment);
-        assert!(page.screen().contains(shown), "{fragment}: {}", page.screen());
-        assert_eq!(page.files, Files::new(), "{fragment}");
+        let page = TestPage::open(fragment);
+        assert!(page.screen().contains(expected), "{fragment}: {}", page.screen());
+        assert_eq!(page.files, StoredFiles::new(), "{fragment}");
     }
-    assert!(Page::open("exercise=05-d").message().contains("needs the installed program"));
+    assert!(TestPage::open("exercise=05-d").message().contains("needs the installed program"));
 }

@@ -7,38 +7,38 @@ use base64::engine::general_purpose::STANDARD;
 use prova_web::Engine;
 use serde_json::{Value, json};
 
-pub(crate) type Files = BTreeMap<String, String>;
+pub(crate) type StoredFiles = BTreeMap<String, String>;
 
 pub(crate) const MANIFEST: &str = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: mine\nspec:\n  \
     containers:\n    - name: web\n      image: nginx:1.27\n";
 
-pub(crate) struct Page {
+pub(crate) struct TestPage {
     engine: Engine,
-    pub(crate) files: Files,
+    pub(crate) files: StoredFiles,
     pub(crate) frame: Value,
     pub(crate) outputs: Vec<Value>,
     /// The last response.
     pub(crate) state: Value,
 }
 
-impl Page {
-    pub(crate) fn open(fragment: &str) -> Page {
-        Page::with(Files::new(), fragment)
+impl TestPage {
+    pub(crate) fn open(fragment: &str) -> TestPage {
+        TestPage::with_files(StoredFiles::new(), fragment)
     }
 
-    pub(crate) fn with(files: Files, fragment: &str) -> Page {
-        let mut page = Page::starting(files, fragment, None);
+    pub(crate) fn with_files(files: StoredFiles, fragment: &str) -> TestPage {
+        let mut page = TestPage::start(files, fragment, None);
         page.settle();
         page
     }
 
     /// A page after its first response, before any time has passed.
-    pub(crate) fn starting(files: Files, fragment: &str, link_steps: Option<u64>) -> Page {
+    pub(crate) fn start(files: StoredFiles, fragment: &str, link_steps: Option<u64>) -> TestPage {
         let start = json!({
             "lang": "en", "size": [120, 40], "files": files, "fragment": fragment, "link_steps": link_steps,
         });
         let (frame, state) = (Value::Null, Value::Null);
-        let mut page = Page { engine: Engine::new(), files, frame, outputs: vec![], state };
+        let mut page = TestPage { engine: Engine::new(), files, frame, outputs: vec![], state };
         page.call(&json!({ "start": start }));
         page
     }
@@ -48,7 +48,7 @@ impl Page {
         self.settle();
     }
 
-    /// Lets time pass until no seek or grading is waited for.
+    /// Ticks until seeking and foreground grading have finished.
     pub(crate) fn settle(&mut self) {
         let tick = json!({"dashboard": {"tick": {"millis": 0, "idle": false}}});
         while self.state["seeking"] == true || self.state["grading"]["awaited"] == true {
@@ -88,8 +88,8 @@ impl Page {
 
     /// Takes the latest output of this kind.
     pub(crate) fn output(&mut self, kind: &str) -> Value {
-        let place = self.outputs.iter().rposition(|output| output["do"] == kind);
-        self.outputs.remove(place.unwrap_or_else(|| panic!("no {kind} in {:?}", self.outputs)))
+        let index = self.outputs.iter().rposition(|output| output["do"] == kind);
+        self.outputs.remove(index.unwrap_or_else(|| panic!("no {kind} in {:?}", self.outputs)))
     }
 
     pub(crate) fn message(&mut self) -> String {

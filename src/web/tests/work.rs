@@ -6,7 +6,7 @@ use prova_course::{ExerciseState, LearnerProgress, embedded_assets};
 use prova_dashboard::hosting::{LESSONS_FILE, PROGRESS_FILE};
 use serde_json::json;
 
-use crate::page::{Files, MANIFEST, Page, text, upload};
+use crate::page::{MANIFEST, StoredFiles, TestPage, text, upload};
 
 const EXERCISE: &str = "09-a-bos-rehber";
 const FILE: &str = "alistirmalar/09-a-bos-rehber/servis.yaml";
@@ -15,11 +15,11 @@ fn asset(id: &str, file: &str) -> &'static str {
     embedded_assets::text(&embedded_assets::path_of(id, file)).expect("a file of the exercise")
 }
 
-fn stored(page: &Page) -> LearnerProgress {
+fn stored_progress(page: &TestPage) -> LearnerProgress {
     parse(PROGRESS_FILE, &page.files[PROGRESS_FILE]).value.expect("the program reads it")
 }
 
-fn solved(id: &str) -> String {
+fn solved_progress(id: &str) -> String {
     let mut progress = LearnerProgress::default();
     progress.solved(id, "", 20);
     progress.to_text()
@@ -27,41 +27,43 @@ fn solved(id: &str) -> String {
 
 #[test]
 fn an_exercise_is_solved_in_the_editor_and_stays_solved() {
-    let mut page = Page::open("exercise=09-a");
+    let mut page = TestPage::open("exercise=09-a");
     page.button("edit");
     let edit = page.output("edit");
-    assert!(edit["files"].as_array().is_some_and(|all| all.iter().any(|it| it["name"] == FILE)));
+    assert!(
+        edit["files"].as_array().is_some_and(|files| files.iter().any(|file| file["name"] == FILE))
+    );
     let solution = asset(EXERCISE, "solution/servis.yaml");
     page.send(json!({"check": {"name": FILE, "text": solution.replace("port: 80", "port: x")}}));
     assert_eq!(page.output("diagnostics")["found"][0]["line"], 9);
     page.send(json!({"save": {"name": FILE, "text": solution.replace("app: vitrin", "app: x")}}));
-    assert_eq!(stored(&page).state(EXERCISE), ExerciseState::Tried);
+    assert_eq!(stored_progress(&page).state(EXERCISE), ExerciseState::Tried);
     page.send(json!({"save": {"name": FILE, "text": solution}}));
-    let record = stored(&page).of(EXERCISE).clone();
+    let record = stored_progress(&page).of(EXERCISE).clone();
     assert_eq!((record.state, record.attempts, record.seeds), (ExerciseState::Done, 2, 20));
 
-    let mut again = Page::with(page.files.clone(), "exercise=09-a");
-    assert_eq!(again.files, page.files);
-    again.button("begin again");
-    again.key("down");
-    again.key("Enter");
-    assert_eq!(again.files[&format!("{FILE}.eski")], solution, "a reset keeps the old file");
+    let mut reloaded = TestPage::with_files(page.files.clone(), "exercise=09-a");
+    assert_eq!(reloaded.files, page.files);
+    reloaded.button("begin again");
+    reloaded.key("down");
+    reloaded.key("Enter");
+    assert_eq!(reloaded.files[&format!("{FILE}.eski")], solution, "a reset keeps the old file");
 }
 
 #[test]
 fn an_incident_is_solved_at_the_prompt() {
     let id = "05-x-geri-gelen-pod";
-    let mut page = Page::open("exercise=05-x");
+    let mut page = TestPage::open("exercise=05-x");
     for line in asset(id, "solution.sh").lines().filter(|line| line.starts_with(['k', 's'])) {
         page.enter(line);
     }
     page.enter("check");
-    assert_eq!(stored(&page).state(id), ExerciseState::Done, "{}", page.screen());
+    assert_eq!(stored_progress(&page).state(id), ExerciseState::Done, "{}", page.screen());
 }
 
 #[test]
 fn kubectl_applies_a_dropped_file_and_edits_an_object() {
-    let mut page = Page::open("scenario=first-pod&at=20s");
+    let mut page = TestPage::open("scenario=first-pod&at=20s");
     page.button("kubectl");
     page.enter("apply -f mine.yaml");
     assert!(page.screen().contains("does not exist"), "{}", page.screen());
@@ -79,27 +81,31 @@ fn kubectl_applies_a_dropped_file_and_edits_an_object() {
 }
 
 #[test]
-fn the_place_in_a_lesson_survives_a_reload() {
-    let mut page = Page::open("lesson=2");
+fn lesson_position_survives_a_reload() {
+    let mut page = TestPage::open("lesson=2");
     page.key("x");
     assert!(page.files[LESSONS_FILE].contains("step: 1"), "{:?}", page.files);
-    assert_eq!(Page::with(page.files.clone(), "").screen(), page.screen());
+    assert_eq!(TestPage::with_files(page.files.clone(), "").screen(), page.screen());
 }
 
 #[test]
 fn progress_from_another_tab_and_from_an_import_is_merged() {
-    let mut page = Page::with(Files::from([(PROGRESS_FILE.to_owned(), solved("01-a"))]), "home");
-    page.send(json!({"stored": {"name": PROGRESS_FILE, "text": solved("02-a"), "conflict": true}}));
-    page.send(json!({"import": [upload("ilerleme (1).ron", &solved("03-a"))]}));
+    let mut page = TestPage::with_files(
+        StoredFiles::from([(PROGRESS_FILE.to_owned(), solved_progress("01-a"))]),
+        "home",
+    );
+    page.send(json!({"stored": {"name": PROGRESS_FILE, "text": solved_progress("02-a"), "conflict": true}}));
+    page.send(json!({"import": [upload("ilerleme (1).ron", &solved_progress("03-a"))]}));
     assert_eq!(
-        ["01-a", "02-a", "03-a"].map(|id| stored(&page).state(id)),
+        ["01-a", "02-a", "03-a"].map(|id| stored_progress(&page).state(id)),
         [ExerciseState::Done; 3]
     );
 }
 
 #[test]
 fn an_import_overwrites_nothing() {
-    let mut page = Page::with(Files::from([(FILE.to_owned(), "mine".to_owned())]), "home");
+    let mut page =
+        TestPage::with_files(StoredFiles::from([(FILE.to_owned(), "mine".to_owned())]), "home");
     page.send(json!({"import": [upload(&format!("work/{FILE}"), "theirs"), upload("a.txt", "")]}));
     assert_eq!([&page.files[FILE], &page.files[&format!("{FILE}.gelen")]], ["mine", "theirs"]);
     let message = page.message();
@@ -107,23 +113,26 @@ fn an_import_overwrites_nothing() {
 }
 
 #[test]
-fn a_damaged_progress_is_set_aside_and_a_later_one_is_left_alone() {
-    let damaged = solved("01-a") + "(";
-    let page = Page::with(Files::from([(PROGRESS_FILE.to_owned(), damaged.clone())]), "home");
+fn corrupt_progress_is_backed_up_and_newer_version_is_untouched() {
+    let damaged = solved_progress("01-a") + "(";
+    let page = TestPage::with_files(
+        StoredFiles::from([(PROGRESS_FILE.to_owned(), damaged.clone())]),
+        "home",
+    );
     assert_eq!(page.files[&format!("{PROGRESS_FILE}.bozuk")], damaged);
-    assert_eq!(stored(&page).state("01-a"), ExerciseState::Done);
+    assert_eq!(stored_progress(&page).state("01-a"), ExerciseState::Done);
 
     let later =
-        Files::from([(PROGRESS_FILE.to_owned(), "(version: 99, exercises: {})".to_owned())]);
-    let mut page = Page::with(later.clone(), "home");
+        StoredFiles::from([(PROGRESS_FILE.to_owned(), "(version: 99, exercises: {})".to_owned())]);
+    let mut page = TestPage::with_files(later.clone(), "home");
     assert!(page.message().contains("later version"));
-    page.send(json!({"import": [upload("ilerleme.ron", &solved("03-a"))]}));
+    page.send(json!({"import": [upload("ilerleme.ron", &solved_progress("03-a"))]}));
     assert_eq!(page.files, later);
 }
 
 const CHAPTER: &str = "03-bir-podun-dogusu";
 
-/// The stored lessons of a reader who stands at step 2 of chapter 3.
+/// Serialized lesson progress at step 2 of chapter 3.
 fn lessons(guesses: &[(&str, usize)]) -> String {
     let mut lessons = LessonProgress { last: CHAPTER.to_owned(), ..LessonProgress::default() };
     let record = lessons.of(CHAPTER);
@@ -132,13 +141,16 @@ fn lessons(guesses: &[(&str, usize)]) -> String {
     lessons.to_text()
 }
 
-fn stored_lessons(page: &Page) -> LessonProgress {
+fn stored_lessons(page: &TestPage) -> LessonProgress {
     LessonProgress::parse(&page.files[LESSONS_FILE]).expect("the program reads it")
 }
 
 #[test]
-fn looking_at_a_quiz_leaves_the_place_in_its_lesson() {
-    let mut page = Page::with(Files::from([(LESSONS_FILE.to_owned(), lessons(&[]))]), "quiz=3");
+fn opening_a_quiz_keeps_the_lesson_position() {
+    let mut page = TestPage::with_files(
+        StoredFiles::from([(LESSONS_FILE.to_owned(), lessons(&[]))]),
+        "quiz=3",
+    );
     page.send(json!({"link": {"fragment": "lesson=4", "anyway": false}}));
     page.key("x");
     let stored = stored_lessons(&page);
@@ -147,9 +159,11 @@ fn looking_at_a_quiz_leaves_the_place_in_its_lesson() {
 }
 
 #[test]
-fn an_import_keeps_the_guesses_made_here() {
-    let mut page =
-        Page::with(Files::from([(LESSONS_FILE.to_owned(), lessons(&[("a", 1)]))]), "home");
+fn import_keeps_local_predictions() {
+    let mut page = TestPage::with_files(
+        StoredFiles::from([(LESSONS_FILE.to_owned(), lessons(&[("a", 1)]))]),
+        "home",
+    );
     page.send(json!({"import": [upload("dersler.ron", &lessons(&[("a", 0), ("b", 2)]))]}));
     let guesses = &stored_lessons(&page).chapters[CHAPTER].guesses;
     assert_eq!([guesses["a"], guesses["b"]], [1, 2]);
@@ -158,7 +172,7 @@ fn an_import_keeps_the_guesses_made_here() {
 #[test]
 fn a_session_too_large_to_store_warns_once_and_is_at_risk_until_downloaded() {
     let large = format!("{MANIFEST}{}", "# padding\n".repeat(14_000));
-    let mut page = Page::open("home");
+    let mut page = TestPage::open("home");
     page.send(json!({"add": {"files": [upload("large.yaml", &large)], "purpose": "open"}}));
     assert_eq!(page.state["unstored"], false, "nothing was changed yet");
     page.enter(":crash(node(\"n1\"))");
@@ -173,7 +187,7 @@ fn a_session_too_large_to_store_warns_once_and_is_at_risk_until_downloaded() {
 
 #[test]
 fn an_exported_typed_manifest_is_imported() {
-    let mut page = Page::open("home");
+    let mut page = TestPage::open("home");
     page.send(json!({"import": [upload("manifest.yaml", MANIFEST)]}));
     assert_eq!(page.files["manifest.yaml"], MANIFEST);
 }
