@@ -1,16 +1,16 @@
-//! What a delivered event costs end to end, at 100 and at 5,000 nodes, and what a checkpoint costs.
+//! Measures the end-to-end cost of an event at 100 and 5,000 nodes, and the cost of a checkpoint.
 //!
 //! The whole control plane works: API server, three etcd members on Raft, scheduler, controller
 //! manager, kubelets, runtimes, proxies. The load is a Deployment that fills part of the cluster.
 //! Absolute times depend on the machine, so the 5,000-node figure is also printed as a ratio
 //! against the 100-node one of the same run.
 //!
-//! The same Deployment behind a Service is played as well: what every node's proxy has to learn of
-//! must not make the run much dearer. That is printed as a ratio, too.
+//! The same Deployment also runs behind a Service, to check that updating every node's proxy adds little
+//! cost. This is printed as a ratio too.
 //!
-//! With `--settled` one further virtual hour of each filled cluster is played and timed.
+//! With `--settled`, each filled cluster is timed for one more virtual hour.
 //!
-//! `cargo bench --bench cluster [-- --settled]`; in `cargo test` it runs tiny.
+//! Run with `cargo bench --bench cluster [-- --settled]`. `cargo test` runs a small version.
 
 #![expect(clippy::disallowed_types, clippy::print_stdout, reason = "a benchmark reads the clock")]
 
@@ -24,7 +24,7 @@ use prova::cluster::{ActorRole, Cluster, ClusterSpec, build};
 use prova::kernel::{Sim, Span};
 use prova::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 
-/// Flags that clusters of thousands of nodes raise.
+/// Limits that are usually raised in clusters with thousands of nodes.
 const SETTINGS: &[(&str, &str)] = &[
     ("kube-controller-manager.kube-api-qps", "1000"),
     ("kube-controller-manager.kube-api-burst", "1000"),
@@ -55,7 +55,7 @@ fn service() -> Object {
     service.into()
 }
 
-fn stage(nodes: usize) -> Sim<Cluster> {
+fn boot_cluster(nodes: usize) -> Sim<Cluster> {
     let settings = SETTINGS.iter().map(|(name, value)| ((*name).into(), (*value).into()));
     let spec = ClusterSpec {
         etcd_members: 3,
@@ -69,14 +69,14 @@ fn stage(nodes: usize) -> Sim<Cluster> {
     sim
 }
 
-/// Plays until `pods` of a Deployment and what comes `with` it run (or ten virtual minutes pass);
-/// the seconds that took.
-fn fill(nodes: usize, pods: i32, with: Option<Object>) -> (Sim<Cluster>, f64) {
-    let mut sim = stage(nodes);
+/// Applies `extra` and a Deployment, then runs until `pods` pods are running or ten virtual minutes pass.
+/// Returns the simulation and the elapsed seconds.
+fn run_until_pods_running(nodes: usize, pods: i32, extra: Option<Object>) -> (Sim<Cluster>, f64) {
+    let mut sim = boot_cluster(nodes);
     let start = Instant::now();
     sim.run_for(Span::secs(10));
     let kubectl = sim.world().directory().slot(ActorRole::Kubectl);
-    let command = KubectlCommand::Apply(with.into_iter().chain([deployment(pods)]).collect());
+    let command = KubectlCommand::Apply(extra.into_iter().chain([deployment(pods)]).collect());
     sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
     for _ in 0..60 {
         sim.run_for(Span::secs(10));
@@ -91,8 +91,8 @@ fn fill(nodes: usize, pods: i32, with: Option<Object>) -> (Sim<Cluster>, f64) {
     (sim, start.elapsed().as_secs_f64())
 }
 
-/// Plays one virtual hour in which nobody asks for anything: wall seconds, and events.
-fn settle(mut sim: Sim<Cluster>) -> (f64, u64) {
+/// Runs one idle virtual hour. Returns the wall-clock seconds and the number of events.
+fn run_idle_hour(mut sim: Sim<Cluster>) -> (f64, u64) {
     let (start, before) = (Instant::now(), sim.delivered());
     sim.run_for(Span::mins(60));
     (start.elapsed().as_secs_f64(), sim.delivered() - before)
@@ -105,7 +105,7 @@ fn main() {
     println!("nodes   pods     events       ns/event   ratio   clone ms   digest");
     let mut first = None;
     for (nodes, pods) in sizes {
-        let (sim, seconds) = fill(*nodes, *pods, None);
+        let (sim, seconds) = run_until_pods_running(*nodes, *pods, None);
         let nanos = seconds * 1e9 / sim.delivered() as f64;
         let base = *first.get_or_insert(nanos);
         let start = Instant::now();
@@ -119,15 +119,16 @@ fn main() {
             sim.digest()
         );
         drop(clone);
-        let (served, longer) = fill(*nodes, *pods, Some(service()));
+        let (with_service, service_seconds) =
+            run_until_pods_running(*nodes, *pods, Some(service()));
         println!(
             "{nodes:>5}  behind a Service: {:.2} times the time, {:.2} times the events",
-            longer / seconds,
-            served.delivered() as f64 / sim.delivered() as f64
+            service_seconds / seconds,
+            with_service.delivered() as f64 / sim.delivered() as f64
         );
-        drop(served);
+        drop(with_service);
         if settled || tiny {
-            let (seconds, events) = settle(sim);
+            let (seconds, events) = run_idle_hour(sim);
             println!("{nodes:>5}  settled hour: {seconds:.1} s wall, {events} events");
         }
     }

@@ -1,8 +1,8 @@
-//! How long the dashboard takes to answer a key at 5,000 nodes: press, page, cells.
+//! Measures the dashboard's latency from key press to rendered cells at 5,000 nodes.
 //!
-//! The bar is one frame, 33 ms. Each is also printed as a ratio against drawing the list of lessons.
-//! `cargo bench --bench dashboard`; in `cargo test` it runs tiny. With `-- --full` all 150,000 pods
-//! run by the time the keys are pressed, which takes a minute.
+//! The target is one frame, 33 ms. Each time is also printed relative to drawing the lesson list. Run with
+//! `cargo bench --bench dashboard`; `cargo test` runs a small version. With `-- --full`, all 150,000 pods are
+//! running before the keys are pressed, which takes a minute.
 
 #![expect(clippy::disallowed_types, clippy::print_stdout, reason = "a benchmark reads the clock")]
 
@@ -18,12 +18,12 @@ use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;
 use prova::scenario::{Overrides, load};
 
-/// As in the program.
+/// The same allocator as in the binary.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Ways into the views, each back to the map.
-const DEEPER: [(&str, &str); 5] = [
+/// Key sequences that open a view and return to the map.
+const KEY_SEQUENCES: [(&str, &str); 5] = [
     ("pods, filtered", ":pods enter / Running esc / Error esc / ma-27 enter down enter 1"),
     ("one node", ":nodes enter down enter y w esc 1"),
     (
@@ -34,57 +34,59 @@ const DEEPER: [(&str, &str); 5] = [
     ("why, on the map", "w esc"),
 ];
 
-fn millis(start: Instant) -> f64 {
+fn elapsed_ms(start: Instant) -> f64 {
     start.elapsed().as_secs_f64() * 1e3
 }
 
-/// Draws as the loop on a terminal does.
+/// Draws a frame like the terminal event loop.
 fn draw(app: &mut App) {
     let screen = app.screen();
     std::hint::black_box(cells(&screen, app.look().theme));
 }
 
-fn key(app: &mut App, press: KeyPress) -> f64 {
+fn time_key_press(app: &mut App, press: KeyPress) -> f64 {
     let start = Instant::now();
     app.press(press);
     draw(app);
-    millis(start)
+    elapsed_ms(start)
 }
 
-/// The worst moment for a key: a bite has just begun, then the key is answered and drawn.
-fn playing_key(app: &mut App) -> f64 {
+/// Measures the worst case: the key arrives just after a simulation tick has started.
+fn time_key_press_during_playback(app: &mut App) -> f64 {
     let start = Instant::now();
     app.tick(Span::millis(33));
-    key(app, KeyPress::letter('j'));
-    millis(start)
+    time_key_press(app, KeyPress::letter('j'));
+    elapsed_ms(start)
 }
 
-fn tell(what: &str, mut times: Vec<f64>) {
+fn print_percentiles(label: &str, mut times: Vec<f64>) {
     times.sort_by(f64::total_cmp);
-    let at =
-        |share: usize| times.get((times.len() * share / 100).min(times.len().saturating_sub(1)));
-    let [half, most, longest] = [50, 99, 100].map(|share| at(share).copied().unwrap_or(0.0));
+    let percentile = |percent: usize| {
+        times.get((times.len() * percent / 100).min(times.len().saturating_sub(1)))
+    };
+    let [p50, p99, longest] =
+        [50, 99, 100].map(|percent| percentile(percent).copied().unwrap_or(0.0));
     let late = times.iter().filter(|time| **time > 33.0).count();
     println!(
-        "{what:<21} p50 {half:>6.2} ms, p99 {most:>6.2} ms, longest {longest:>7.2} ms, {late} of {} over 33 ms",
+        "{label:<21} p50 {p50:>6.2} ms, p99 {p99:>6.2} ms, longest {longest:>7.2} ms, {late} of {} over 33 ms",
         times.len()
     );
 }
 
 fn main() {
-    let has = |flag: &str| std::env::args().any(|arg| arg == flag);
-    let tiny = !has("--bench");
+    let has_flag = |flag: &str| std::env::args().any(|arg| arg == flag);
+    let tiny = !has_flag("--bench");
     let (file, at) = if tiny {
         ("scenarios/node-failure.ron", "20s")
     } else {
-        ("scenarios/scale/5000-nodes.ron", if has("--full") { "600s" } else { "60s" })
+        ("scenarios/scale/5000-nodes.ron", if has_flag("--full") { "600s" } else { "60s" })
     };
-    let look = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
-    let mut app = App::new(look, LearnerProgress::default());
+    let options = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
+    let mut app = App::new(options, LearnerProgress::default());
     draw(&mut app);
     let start = Instant::now();
     draw(&mut app);
-    let lessons = millis(start);
+    let lessons = elapsed_ms(start);
     println!("list of lessons            {lessons:>8.2} ms");
     let loaded = load(&[file], &Overrides::default(), &EmbeddedSources);
     let plan = Arc::new(loaded.value.expect("a scenario of ours"));
@@ -93,24 +95,25 @@ fn main() {
     for press in parse_key_sequence(&format!("g {at} enter")) {
         app.press(press);
     }
-    let mut bites = Vec::new();
+    let mut tick_times = Vec::new();
     while app.is_chasing() {
         let start = Instant::now();
         app.tick(Span::ZERO);
-        bites.push(millis(start));
+        tick_times.push(elapsed_ms(start));
     }
-    tell("bites of a journey", bites);
+    print_percentiles("bites of a journey", tick_times);
     for view in VIEWS {
-        // A view without a key of its own is opened by its name.
+        // A view without a shortcut is opened by name.
         let opened = match view.key {
-            Some(letter) => key(&mut app, KeyPress::letter(letter)),
+            Some(ch) => time_key_press(&mut app, KeyPress::letter(ch)),
             None => {
                 let presses = parse_key_sequence(&format!(":{} enter", view.id));
-                presses.into_iter().map(|press| key(&mut app, press)).fold(0.0, f64::max)
+                presses.into_iter().map(|press| time_key_press(&mut app, press)).fold(0.0, f64::max)
             }
         };
         let keys = parse_key_sequence("down down : g i t");
-        let typed = keys.into_iter().map(|press| key(&mut app, press)).fold(0.0, f64::max);
+        let typed =
+            keys.into_iter().map(|press| time_key_press(&mut app, press)).fold(0.0, f64::max);
         for press in parse_key_sequence("esc") {
             app.press(press);
         }
@@ -121,21 +124,23 @@ fn main() {
             typed / lessons
         );
     }
-    for (what, keys) in DEEPER {
-        let times =
-            parse_key_sequence(keys).into_iter().map(|press| key(&mut app, press)).collect();
-        tell(what, times);
+    for (label, keys) in KEY_SEQUENCES {
+        let times = parse_key_sequence(keys)
+            .into_iter()
+            .map(|press| time_key_press(&mut app, press))
+            .collect();
+        print_percentiles(label, times);
     }
-    // On the map, where every frame looks at all nodes.
-    let step = key(&mut app, KeyPress::letter('.'));
+    // Measured on the map, where every frame reads all nodes.
+    let step = time_key_press(&mut app, KeyPress::letter('.'));
     println!("one step on                {step:>8.2} ms");
-    for (faster, pace) in [("", 5), ("+", 10), ("+", 30), ("+", 60)] {
+    for (faster, speed) in [("", 5), ("+", 10), ("+", 30), ("+", 60)] {
         for press in parse_key_sequence(faster) {
             app.press(press);
         }
         app.press(KeyPress::letter(' '));
-        let waits = (0..200).map(|_| playing_key(&mut app)).collect();
+        let waits = (0..200).map(|_| time_key_press_during_playback(&mut app)).collect();
         app.press(KeyPress::letter(' '));
-        tell(&format!("a key, playing {pace}×"), waits);
+        print_percentiles(&format!("a key, playing {speed}×"), waits);
     }
 }

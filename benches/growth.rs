@@ -1,9 +1,9 @@
-//! How the cost of a run grows: each axis is played at one size and at ten times that size.
+//! Measures how run time scales: each axis runs at one size and at ten times that size.
 //!
-//! A run is timed as `prova run` plays it, from loading to the verdict. Ten times the size should cost
-//! at most twelve times as much; the ratio of delivered events is printed beside that of the times.
+//! A run is timed like `prova run`, from loading to the verdict. Ten times the size should cost at most
+//! twelve times as much. The ratio of delivered events is printed next to the ratio of times.
 //!
-//! `cargo bench --bench growth [-- AXIS…]`; in `cargo test` it runs tiny.
+//! Run with `cargo bench --bench growth [-- AXIS…]`. `cargo test` runs a small version.
 
 #![expect(clippy::disallowed_types, clippy::print_stdout, reason = "a benchmark reads the clock")]
 
@@ -17,7 +17,7 @@ use prova::scenario::{Overrides, load};
 use serde_json::{Value, json};
 
 /// Raised client rates, so that the work ends within the run.
-const FAST: &str = r#"{
+const HIGH_RATE_SETTINGS: &str = r#"{
     "kube-controller-manager.kube-api-qps": 1000, "kube-controller-manager.kube-api-burst": 2000,
     "kube-scheduler.kube-api-qps": 1000, "kube-scheduler.kube-api-burst": 2000,
     "max-requests-inflight": 3000, "max-mutating-requests-inflight": 1000,
@@ -26,65 +26,73 @@ const HOSTNAME: &str = "kubernetes.io/hostname";
 
 /// One generated scenario.
 #[derive(Default)]
-struct Case {
+struct GrowthCase {
     objects: Vec<Value>,
     nodes: usize,
     etcd_members: usize,
-    /// None: five minutes, with raised client rates.
+    /// `None` runs for five minutes with raised client rate limits.
     hours: Option<usize>,
     requests_per_second: usize,
     scale_steps: usize,
 }
 
-/// A name, the smaller size, and the scenario of a size.
-type Axis = (&'static str, usize, fn(usize) -> Case);
+/// A name, the smaller size, and a function that builds the scenario for a size.
+type Axis = (&'static str, usize, fn(usize) -> GrowthCase);
 
 const AXES: &[Axis] = &[
-    ("hours", 1, |n| hours(n, Vec::new())),
-    ("hours-etcd3", 1, |n| Case { etcd_members: 3, ..hours(n, Vec::new()) }),
-    ("hours-probes", 1, |n| hours(n, vec![probed(deployment("web", 200)), service("web")])),
-    ("hours-cron", 1, |n| hours(n, each(10, |app| vec![cron_job(app)]).objects)),
-    ("nodes", 100, |n| Case { nodes: n, ..case(Vec::new()) }),
+    ("hours", 1, |n| long_case(n, Vec::new())),
+    ("hours-etcd3", 1, |n| GrowthCase { etcd_members: 3, ..long_case(n, Vec::new()) }),
+    ("hours-probes", 1, |n| {
+        long_case(n, vec![with_readiness_probe(deployment("web", 200)), service("web")])
+    }),
+    ("hours-cron", 1, |n| long_case(n, case_with_apps(10, |app| vec![cron_job(app)]).objects)),
+    ("nodes", 100, |n| GrowthCase { nodes: n, ..case(Vec::new()) }),
     ("pods", 100, |n| case(vec![deployment("web", n)])),
     ("pods-service", 100, |n| case(vec![deployment("web", n), service("web")])),
     ("pending", 100, |n| {
-        case(vec![with(deployment("web", n), "nodeSelector", json!({"no": "where"}))])
+        case(vec![with_pod_field(deployment("web", n), "nodeSelector", json!({"no": "where"}))])
     }),
-    ("deployments", 100, |n| each(n, |app| vec![deployment(app, 2)])),
-    ("services", 100, |n| each(n, |app| vec![deployment(app, 2), service(app)])),
-    ("namespaces", 100, |n| each(n, in_own_namespace)),
-    ("policies", 100, |n| with_clients(each(n, |app| vec![deployment(app, 2), policy(app)]), 100)),
-    ("budgets", 100, |n| each(n, |app| vec![deployment(app, 2), budget(app)])),
-    ("autoscalers", 100, |n| each(n, |app| vec![deployment(app, 2), autoscaler(app)])),
-    ("statefulsets", 100, |n| each(n, |app| vec![stateful_set(app, 2)])),
+    ("deployments", 100, |n| case_with_apps(n, |app| vec![deployment(app, 2)])),
+    ("services", 100, |n| case_with_apps(n, |app| vec![deployment(app, 2), service(app)])),
+    ("namespaces", 100, |n| case_with_apps(n, app_with_namespace)),
+    ("policies", 100, |n| {
+        with_clients(case_with_apps(n, |app| vec![deployment(app, 2), policy(app)]), 100)
+    }),
+    ("budgets", 100, |n| case_with_apps(n, |app| vec![deployment(app, 2), budget(app)])),
+    ("autoscalers", 100, |n| case_with_apps(n, |app| vec![deployment(app, 2), autoscaler(app)])),
+    ("statefulsets", 100, |n| case_with_apps(n, |app| vec![stateful_set(app, 2)])),
     ("claims", 100, |n| case(vec![stateful_set("db", n)])),
-    ("jobs", 100, |n| each(n, |app| vec![object("batch/v1", "Job", app, job_spec(app, 1))])),
+    ("jobs", 100, |n| {
+        case_with_apps(n, |app| vec![object("batch/v1", "Job", app, job_spec(app, 1))])
+    }),
     ("completions", 100, |n| case(vec![object("batch/v1", "Job", "many", job_spec("many", n))])),
-    ("cronjobs", 20, |n| each(n, |app| vec![cron_job(app)])),
-    ("anti-affinity", 100, |n| each(n, |app| vec![apart(app, 2)])),
-    ("anti-affinity-wide", 100, |n| Case { nodes: n, ..case(vec![apart("web", n)]) }),
-    ("spread", 100, |n| each(n, |app| vec![spread(app)])),
+    ("cronjobs", 20, |n| case_with_apps(n, |app| vec![cron_job(app)])),
+    ("anti-affinity", 100, |n| case_with_apps(n, |app| vec![anti_affinity_deployment(app, 2)])),
+    ("anti-affinity-wide", 100, |n| GrowthCase {
+        nodes: n,
+        ..case(vec![anti_affinity_deployment("web", n)])
+    }),
+    ("spread", 100, |n| case_with_apps(n, |app| vec![spread_deployment(app)])),
     ("rate", 100, |n| with_clients(case(Vec::new()), n)),
-    ("steps", 100, |n| Case { scale_steps: n, ..with_clients(case(Vec::new()), 0) }),
+    ("steps", 100, |n| GrowthCase { scale_steps: n, ..with_clients(case(Vec::new()), 0) }),
 ];
 
-fn case(objects: Vec<Value>) -> Case {
-    Case { objects, nodes: 50, etcd_members: 1, ..Case::default() }
+fn case(objects: Vec<Value>) -> GrowthCase {
+    GrowthCase { objects, nodes: 50, etcd_members: 1, ..GrowthCase::default() }
 }
 
-fn hours(hours: usize, objects: Vec<Value>) -> Case {
-    Case { nodes: 10, hours: Some(hours), ..case(objects) }
+fn long_case(hours: usize, objects: Vec<Value>) -> GrowthCase {
+    GrowthCase { nodes: 10, hours: Some(hours), ..case(objects) }
 }
 
-/// The objects of `apps` applications.
-fn each(apps: usize, objects_of: fn(&str) -> Vec<Value>) -> Case {
+fn case_with_apps(apps: usize, objects_of: fn(&str) -> Vec<Value>) -> GrowthCase {
     case((0..apps).flat_map(|app| objects_of(&format!("a{app}"))).collect())
 }
 
 /// Adds a web application, and clients that call it.
-fn with_clients(mut case: Case, requests_per_second: usize) -> Case {
+fn with_clients(mut case: GrowthCase, requests_per_second: usize) -> GrowthCase {
     case.objects.extend([deployment("web", 10), service("web")]);
-    Case { requests_per_second, ..case }
+    GrowthCase { requests_per_second, ..case }
 }
 
 fn object(api_version: &str, kind: &str, name: &str, spec: Value) -> Value {
@@ -108,30 +116,30 @@ fn deployment(app: &str, replicas: usize) -> Value {
 }
 
 /// Sets a field in the pod spec of a workload.
-fn with(mut workload: Value, field: &str, value: Value) -> Value {
+fn with_pod_field(mut workload: Value, field: &str, value: Value) -> Value {
     workload["spec"]["template"]["spec"][field] = value;
     workload
 }
 
-fn probed(mut workload: Value) -> Value {
+fn with_readiness_probe(mut workload: Value) -> Value {
     workload["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] =
         json!({"httpGet": {"path": "/", "port": 80}});
     workload
 }
 
-fn apart(app: &str, replicas: usize) -> Value {
+fn anti_affinity_deployment(app: &str, replicas: usize) -> Value {
     let term = json!({"labelSelector": selector(app), "topologyKey": HOSTNAME});
     let rule = json!({"requiredDuringSchedulingIgnoredDuringExecution": [term]});
-    with(deployment(app, replicas), "affinity", json!({"podAntiAffinity": rule}))
+    with_pod_field(deployment(app, replicas), "affinity", json!({"podAntiAffinity": rule}))
 }
 
-fn spread(app: &str) -> Value {
+fn spread_deployment(app: &str) -> Value {
     let constraint = json!({"labelSelector": selector(app), "topologyKey": HOSTNAME, "maxSkew": 1,
         "whenUnsatisfiable": "ScheduleAnyway"});
-    with(deployment(app, 2), "topologySpreadConstraints", json!([constraint]))
+    with_pod_field(deployment(app, 2), "topologySpreadConstraints", json!([constraint]))
 }
 
-fn in_own_namespace(app: &str) -> Vec<Value> {
+fn app_with_namespace(app: &str) -> Vec<Value> {
     let mut workload = deployment(app, 2);
     workload["metadata"]["namespace"] = app.into();
     vec![object("v1", "Namespace", app, json!({})), workload]
@@ -181,11 +189,11 @@ fn cron_job(app: &str) -> Value {
     object("batch/v1", "CronJob", app, spec)
 }
 
-impl Case {
-    /// The scenario file.
-    fn text(&self) -> String {
-        let Case { nodes, etcd_members, requests_per_second, scale_steps, .. } = self;
-        let (until, settings) = self.hours.map_or(("5m".into(), FAST), |n| (format!("{n}h"), "{}"));
+impl GrowthCase {
+    fn to_ron(&self) -> String {
+        let GrowthCase { nodes, etcd_members, requests_per_second, scale_steps, .. } = self;
+        let (until, settings) =
+            self.hours.map_or(("5m".into(), HIGH_RATE_SETTINGS), |n| (format!("{n}h"), "{}"));
         let objects: Vec<String> = self.objects.iter().map(Value::to_string).collect();
         let apply = format!("inline(r#\"\n{}\n\"#)", objects.join("\n---\n"));
         let apply = if objects.is_empty() { "" } else { &apply };
@@ -208,8 +216,8 @@ impl Case {
     }
 }
 
-/// Plays a scenario to its end, or to `stop` before it: the seconds that took, and the events delivered.
-fn play(text: &str, stop: SimTime) -> (f64, u64) {
+/// Runs a scenario until it ends or reaches `stop`. Returns the elapsed seconds and the event count.
+fn time_scenario(text: &str, stop: SimTime) -> (f64, u64) {
     let start = Instant::now();
     let loaded =
         load(&["case.ron"], &Overrides::default(), &InMemorySources::new().with("case.ron", text));
@@ -227,19 +235,21 @@ fn play(text: &str, stop: SimTime) -> (f64, u64) {
 
 fn main() {
     let tiny = !std::env::args().any(|arg| arg == "--bench");
-    let chosen: Vec<String> = std::env::args().skip(1).filter(|it| !it.starts_with('-')).collect();
+    let selected: Vec<String> =
+        std::env::args().skip(1).filter(|arg| !arg.starts_with('-')).collect();
     let stop = if tiny { SimTime::from_secs(6) } else { SimTime::MAX };
     println!("axis                  size   seconds   size   seconds    ratio   of events");
     for (name, size, case) in AXES {
-        if !chosen.is_empty() && !chosen.iter().any(|axis| axis == name) {
+        if !selected.is_empty() && !selected.iter().any(|axis| axis == name) {
             continue;
         }
         let (small, large) = if tiny { (1, 2) } else { (*size, size * 10) };
-        let [one, ten] = [small, large].map(|size| play(&case(size).text(), stop));
-        let (ratio, events) = (ten.0 / one.0, ten.1 as f64 / one.1 as f64);
+        let [small_run, large_run] =
+            [small, large].map(|size| time_scenario(&case(size).to_ron(), stop));
+        let (ratio, events) = (large_run.0 / small_run.0, large_run.1 as f64 / small_run.1 as f64);
         println!(
             "{name:<20} {small:>5} {:>9.2} {large:>6} {:>9.2} {ratio:>8.1} {events:>11.1}",
-            one.0, ten.0
+            small_run.0, large_run.0
         );
     }
 }

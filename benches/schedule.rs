@@ -1,7 +1,7 @@
-//! What a scheduling cycle costs in real time, at 5,000 nodes.
+//! Measures the wall-clock time of a scheduling cycle at 5,000 nodes.
 //!
-//! Pods of fifty ReplicaSets (so with the system's default spreading constraints) are decided on
-//! and assumed one after the other, as the actor does it.
+//! Pods of fifty ReplicaSets, which get the default spread constraints, are scheduled and assumed one at a
+//! time, as in the scheduler actor.
 //!
 //! `cargo bench --bench schedule`; with `-- --tiny` (and in `cargo test`) it only checks that all
 //! pods find a node.
@@ -66,10 +66,10 @@ fn pod(number: u64, owned: bool) -> Pod {
     Pod { metadata, spec: spec.into(), ..Pod::default() }
 }
 
-fn play(nodes: u64, pods: u64, owned: bool) -> (f64, u64) {
+fn bench_scheduling(nodes: u64, pods: u64, owned: bool) -> (f64, u64) {
     let (profile, mut algorithm) = (Profile::default(), Algorithm::default());
     let mut snapshot = Snapshot::default();
-    let mut chance = Stream::new(1, Slot(0), Purpose::named("scheduler-tie"));
+    let mut rng = Stream::new(1, Slot(0), Purpose::named("scheduler-tie"));
     for number in 0..nodes {
         snapshot.set_node(Arc::new(node(number)));
     }
@@ -79,13 +79,13 @@ fn play(nodes: u64, pods: u64, owned: bool) -> (f64, u64) {
         owner.spec.selector = LabelSelector::of(labels(set));
         snapshot.selectors.set_replica_set(&owner.metadata.key(), Some(&owner));
     }
-    let waiting: Vec<Arc<Pod>> = (0..pods).map(|number| Arc::new(pod(number, owned))).collect();
+    let pending: Vec<Arc<Pod>> = (0..pods).map(|number| Arc::new(pod(number, owned))).collect();
     let mut digest = Digest::default();
     let start = Instant::now();
-    for pod in waiting {
+    for pod in pending {
         let info = Arc::new(PodInfo::of(pod));
-        let found = algorithm.schedule(&profile, &info, &mut snapshot, || &mut chance);
-        let ScheduleResult::Node(id) = found else { panic!("there is room for every pod") };
+        let outcome = algorithm.schedule(&profile, &info, &mut snapshot, || &mut rng);
+        let ScheduleResult::Node(id) = outcome else { panic!("there is room for every pod") };
         digest.fold(u64::from(id.0));
         snapshot.assume(info, id);
     }
@@ -99,7 +99,7 @@ fn main() {
     for (nodes, pods, owned) in [(5_000, 50_000, false), (5_000, 50_000, true), (100, 3_000, true)]
     {
         let (nodes, pods) = if tiny { (nodes / 50, pods / 500) } else { (nodes, pods) };
-        let (secs, digest) = play(nodes, pods, owned);
+        let (secs, digest) = bench_scheduling(nodes, pods, owned);
         #[expect(clippy::cast_precision_loss, reason = "a figure for people")]
         let micros = secs * 1e6 / pods as f64;
         println!("{nodes:<7} {pods:<8} {owned:<17} {micros:<12.1} {digest:016x}");

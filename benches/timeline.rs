@@ -1,9 +1,9 @@
-//! What time travel costs: a checkpoint, a seek, a step back, and the memory of all checkpoints,
-//! in a run of half an hour with 100 nodes and 3,000 pods.
+//! Measures checkpointing, seeking, stepping back and checkpoint memory in a 30-minute run with 100 nodes and
+//! 3,000 pods.
 //!
-//! Seeks are also printed as a ratio against playing from the beginning in the same run.
+//! Seek times are also printed relative to replaying from the start.
 //!
-//! `cargo bench --bench timeline`; in `cargo test` it runs tiny.
+//! Run with `cargo bench --bench timeline`. `cargo test` runs a small version.
 
 #![expect(clippy::disallowed_types, clippy::print_stdout, reason = "a benchmark reads the clock")]
 
@@ -15,19 +15,19 @@ use prova::lab::{RunOptions, Timeline};
 use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, Plan, load};
 
-/// As in the program: a clone makes many small objects of a few sizes.
+/// The same allocator as in the binary. A clone allocates many small objects of a few sizes.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-struct Only(String);
+struct SingleSource(String);
 
-impl Sources for Only {
+impl Sources for SingleSource {
     fn read(&self, _name: &str) -> Result<String, ReadError> {
         Ok(self.0.clone())
     }
 }
 
-fn plan(nodes: u32, deployments: u32, copies: u32, minutes: u32) -> Arc<Plan> {
+fn plan(nodes: u32, deployments: u32, replicas: u32, minutes: u32) -> Arc<Plan> {
     let text = format!(
         r##"(title: "zaman yolculuğu", until: "{minutes}m",
     cluster: (control_planes: 3, etcd: 3, nodes: [(name: "n", count: {nodes})], settings: {{
@@ -38,7 +38,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {{name: "app-{{app}}"}}
 spec:
-  replicas: {copies}
+  replicas: {replicas}
   selector: {{matchLabels: {{app: "app-{{app}}"}}}}
   template:
     metadata: {{labels: {{app: "app-{{app}}"}}}}
@@ -46,19 +46,19 @@ spec:
 "#), {{"app": {deployments}}})],
 )"##
     );
-    let loaded = load(&["bench.ron"], &Overrides::default(), &Only(text));
+    let loaded = load(&["bench.ron"], &Overrides::default(), &SingleSource(text));
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics)))
 }
 
-/// Resident memory \[MiB\]; 0 where the system does not tell.
-fn memory() -> u64 {
+/// Returns 0 if the system does not report resident memory.
+fn resident_mib() -> u64 {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
     let kib = line.and_then(|line| line.split_whitespace().next()?.parse::<u64>().ok());
     kib.unwrap_or(0) / 1024
 }
 
-fn millis(start: Instant) -> f64 {
+fn elapsed_ms(start: Instant) -> f64 {
     start.elapsed().as_secs_f64() * 1e3
 }
 
@@ -68,28 +68,28 @@ fn main() {
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).expect("a checked plan");
     let start = Instant::now();
     timeline.explore_all();
-    let played = millis(start);
+    let run_ms = elapsed_ms(start);
     let frontier = timeline.frontier();
     println!(
-        "played {} steps in {played:.0} ms, {} checkpoints, {} MiB, digest {}",
+        "played {} steps in {run_ms:.0} ms, {} checkpoints, {} MiB, digest {}",
         frontier.step,
         timeline.checkpoints(),
-        memory(),
+        resident_mib(),
         timeline.known().sim().digest()
     );
     let start = Instant::now();
     let clone = timeline.known().clone();
-    println!("checkpoint  {:>8.2} ms", millis(start));
+    println!("checkpoint  {:>8.2} ms", elapsed_ms(start));
     drop(clone);
     let mut worst: f64 = 0.0;
     let end = plan.until.as_nanos();
-    for part in [97, 3, 50, 51, 20, 99, 1, 75, 33, 66] {
+    for percent in [97, 3, 50, 51, 20, 99, 1, 75, 33, 66] {
         let start = Instant::now();
-        timeline.seek(SimTime::ZERO + Span::nanos(end / 100 * part));
-        worst = worst.max(millis(start));
+        timeline.seek(SimTime::ZERO + Span::nanos(end / 100 * percent));
+        worst = worst.max(elapsed_ms(start));
     }
-    println!("worst seek  {worst:>8.2} ms, {:.4} of playing it all", worst / played);
+    println!("worst seek  {worst:>8.2} ms, {:.4} of playing it all", worst / run_ms);
     let start = Instant::now();
     timeline.back();
-    println!("step back   {:>8.2} ms", millis(start));
+    println!("step back   {:>8.2} ms", elapsed_ms(start));
 }

@@ -1,6 +1,6 @@
 //! The sources of the course book, as embedded files.
 //!
-//! A package can embed only what lies in its own folder, so this folder is a package.
+//! A package can only embed files from its own directory, so this directory is a package.
 
 use include_dir::{Dir, include_dir};
 

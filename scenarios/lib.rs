@@ -1,7 +1,7 @@
 //! The built-in scenarios, manifests and exercises, as embedded files.
 //!
-//! A package can embed only what lies in its own folder, so this folder is a package. Cargo leaves
-//! out every folder below it that has a `Cargo.toml`; that is why the kit's is `Cargo.toml.in`.
+//! A package can only embed files from its own directory, so this directory is a package. Cargo excludes
+//! subdirectories that have a `Cargo.toml`, so the kit's is named `Cargo.toml.in`.
 
 use include_dir::{Dir, include_dir};
 

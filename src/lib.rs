@@ -1,4 +1,4 @@
-//! Prova rehearses a Kubernetes cluster on one virtual clock.
+//! Prova simulates a Kubernetes cluster on a single virtual clock.
 //!
 //! Nodes, pods, the scheduler, the controllers, the API servers and an etcd on Raft are actors of one
 //! deterministic discrete-event engine. A run is a value: it can be replayed bit for bit, cloned,

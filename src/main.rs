@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
-/// A run of a large cluster makes and drops millions of small objects of a few sizes, which is
-/// what this allocator is made for; the system's own takes longer.
+/// Large simulations allocate and free millions of small objects in a few sizes, which mimalloc does faster
+/// than the system allocator.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

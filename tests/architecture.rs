@@ -45,12 +45,12 @@ const LAYERS: &[(&str, u32)] = &[
     ("storm", 7),
 ];
 
-/// Imports between neighbours of one layer that the architecture allows: (who, whom).
-const NEIGHBOURS: &[(&str, &str)] = &[
+/// Allowed imports within one layer: (importer, imported module).
+const SAME_LAYER_IMPORTS: &[(&str, &str)] = &[
     ("programs", "api"),
     ("wire", "api"),
     ("wire", "programs"),
-    // As upstream's, it asks the scheduler's own code where pods would fit.
+    // Like upstream, the autoscaler calls the scheduler's code to find where pods would fit.
     ("autoscaler", "scheduler"),
     ("narration", "lab"),
     ("course", "lab"),
@@ -65,7 +65,7 @@ const NEIGHBOURS: &[(&str, &str)] = &[
     ("figures", "dashboard"),
 ];
 
-/// Words that must not stand below layer 5.
+/// APIs that are banned below layer 5.
 const BANNED_BELOW_5: &[&str] = &[
     "std::fs",
     "std::net",
@@ -80,55 +80,55 @@ const BANNED_BELOW_5: &[&str] = &[
     "rand::rng",
 ];
 
-/// Files that may lift a ban of `.clippy.toml`, with the ban they lift.
-const LIFTED: &[(&str, &str)] = &[("kernel/deterministic_hash_map.rs", "clippy::disallowed_types")];
+/// Files that may disable a lint of `.clippy.toml`, with that lint.
+const LINT_EXEMPTIONS: &[(&str, &str)] =
+    &[("kernel/deterministic_hash_map.rs", "clippy::disallowed_types")];
 
 /// Packages whose modules are one folder deeper. Every other package is a single module.
 const PACKAGES: &[&str] = &["engine", "intake", "run"];
 
-/// Packages outside the table of layers: their manifests say what they import. Each with whether it may
-/// use sockets, threads and clocks.
+/// Packages outside the layer table, whose manifests declare their imports. The flag allows sockets, threads
+/// and clocks.
 const API_PACKAGES: &[(&str, bool)] =
     &[("protocol", false), ("kubectl", false), ("rest", false), ("http", true), ("web", false)];
 
-/// Longest file.
-const LINES_MAX: usize = 500;
+const MAX_FILE_LINES: usize = 500;
 
-struct Source {
+struct SourceFile {
     module: String,
     path: String,
     text: String,
 }
 
-fn sources() -> Vec<Source> {
+fn sources() -> Vec<SourceFile> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let mut files = Vec::new();
-    collect(&root, &mut files);
+    collect_rust_files(&root, &mut files);
     files.sort();
     files
         .into_iter()
         .map(|file| {
             let path = file.strip_prefix(&root).unwrap().to_string_lossy().replace('\\', "/");
-            let is_own = |(name, _): &&(&str, bool)| path.starts_with(&format!("{name}/"));
-            if let Some((name, _)) = API_PACKAGES.iter().find(is_own) {
+            let contains_file = |(name, _): &&(&str, bool)| path.starts_with(&format!("{name}/"));
+            if let Some((name, _)) = API_PACKAGES.iter().find(contains_file) {
                 let text = std::fs::read_to_string(&file).unwrap();
-                return Source { module: format!("prova-{name}"), path, text };
+                return SourceFile { module: format!("prova-{name}"), path, text };
             }
             let inner = path.split_once('/').filter(|(first, _)| PACKAGES.contains(first));
             let path = inner.map_or(path.clone(), |(_, rest)| rest.to_owned());
             let module = path.split('/').next().unwrap().trim_end_matches(".rs");
             // Two packages make up the module `texts`.
             let module = if module == "i18n" { "texts" } else { module }.to_owned();
-            Source { module, path, text: std::fs::read_to_string(&file).unwrap() }
+            SourceFile { module, path, text: std::fs::read_to_string(&file).unwrap() }
         })
         .collect()
 }
 
-fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
+fn collect_rust_files(folder: &Path, files: &mut Vec<PathBuf>) {
     for entry in std::fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
-            collect(&path, files);
+            collect_rust_files(&path, files);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             files.push(path);
         }
@@ -138,7 +138,7 @@ fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
 /// Whether a module is one of the `API_PACKAGES`, and may use sockets, threads and clocks.
 fn does_io(module: &str) -> Option<bool> {
     let name = module.strip_prefix("prova-")?;
-    API_PACKAGES.iter().find(|(own, _)| *own == name).map(|(_, does_io)| *does_io)
+    API_PACKAGES.iter().find(|(package, _)| *package == name).map(|(_, does_io)| *does_io)
 }
 
 fn layer_of(module: &str) -> Option<u32> {
@@ -155,8 +155,8 @@ fn code_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
         if code == "#[cfg(test)]" && test_item.is_none() {
             test_item = Some(indent);
         }
-        let Some(own) = test_item else { return !code.starts_with("//") };
-        if indent == own && !code.starts_with("//") && code.ends_with([';', '}', ',']) {
+        let Some(test_indent) = test_item else { return !code.starts_with("//") };
+        if indent == test_indent && !code.starts_with("//") && code.ends_with([';', '}', ',']) {
             test_item = None;
         }
         false
@@ -171,7 +171,7 @@ fn code_behind_a_test_item_is_checked() {
 }
 
 /// The modules named by `crate::module` in a line.
-fn modules_named(line: &str) -> impl Iterator<Item = &str> {
+fn referenced_modules(line: &str) -> impl Iterator<Item = &str> {
     line.split("crate::").skip(1).map(|rest| {
         let end = rest.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(rest.len());
         &rest[..end]
@@ -180,32 +180,32 @@ fn modules_named(line: &str) -> impl Iterator<Item = &str> {
 
 #[test]
 fn modules_import_lower_layers_only() {
-    let mut wrong = Vec::new();
+    let mut violations = Vec::new();
     for source in sources() {
-        let Some(own) = layer_of(&source.module) else { continue };
+        let Some(source_layer) = layer_of(&source.module) else { continue };
         for (number, line) in code_lines(&source.text) {
-            for module in modules_named(line) {
+            for module in referenced_modules(line) {
                 let Some(layer) = layer_of(module) else { continue };
-                let neighbour = NEIGHBOURS.contains(&(source.module.as_str(), module));
-                if module != source.module && layer >= own && !neighbour {
-                    let Source { path, module: from, .. } = &source;
-                    wrong.push(format!("src/{path}:{number}: {from} may not import {module}"));
+                let neighbour = SAME_LAYER_IMPORTS.contains(&(source.module.as_str(), module));
+                if module != source.module && layer >= source_layer && !neighbour {
+                    let SourceFile { path, module: from, .. } = &source;
+                    violations.push(format!("src/{path}:{number}: {from} may not import {module}"));
                 }
             }
         }
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
 #[test]
-fn every_module_is_listed_and_says_what_it_imports() {
-    let mut wrong = Vec::new();
+fn every_module_declares_its_layer_and_imports() {
+    let mut violations = Vec::new();
     let sources = sources();
     let mut used: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for source in &sources {
         let modules = used.entry(&source.module).or_default();
         for (_, line) in code_lines(&source.text) {
-            modules.extend(modules_named(line).filter(|module| layer_of(module).is_some()));
+            modules.extend(referenced_modules(line).filter(|module| layer_of(module).is_some()));
         }
         modules.remove(source.module.as_str());
     }
@@ -214,13 +214,13 @@ fn every_module_is_listed_and_says_what_it_imports() {
             continue;
         }
         let Some(layer) = layer_of(module) else {
-            wrong.push(format!("src/{module}: not in the list of layers"));
+            violations.push(format!("src/{module}: not in the list of layers"));
             continue;
         };
         let roots = ["mod", "lib"].map(|name| format!("{module}/{name}.rs"));
         let header = sources.iter().find(|source| roots.contains(&source.path));
         let Some(header) = header else {
-            wrong.push(format!("src/{module}/mod.rs is missing"));
+            violations.push(format!("src/{module}/mod.rs is missing"));
             continue;
         };
         let line = |name: &str| {
@@ -228,19 +228,21 @@ fn every_module_is_listed_and_says_what_it_imports() {
             found.map(|rest| rest.trim().to_owned())
         };
         if line("//! Layer:").as_deref() != Some(layer.to_string().as_str()) {
-            wrong.push(format!("src/{module}/mod.rs: `//! Layer: {layer}` is missing"));
+            violations.push(format!("src/{module}/mod.rs: `//! Layer: {layer}` is missing"));
         }
-        let said = line("//! Imports:").unwrap_or_default();
-        let said: BTreeSet<&str> = said
+        let declared = line("//! Imports:").unwrap_or_default();
+        let declared: BTreeSet<&str> = declared
             .split(',')
             .map(str::trim)
             .filter(|name| !name.is_empty() && *name != "nothing")
             .collect();
-        if said != uses {
-            wrong.push(format!("src/{module}/mod.rs says Imports {said:?}, the code has {uses:?}"));
+        if declared != uses {
+            violations.push(format!(
+                "src/{module}/mod.rs says Imports {declared:?}, the code has {uses:?}"
+            ));
         }
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
 /// The top-level modules of `cli` that a file names, through `crate::`, `crate::cli::` or `super::`.
@@ -271,7 +273,7 @@ fn cli_modules_import_only_modules_listed_after_them() {
     let cells = header.filter_map(|line| line.strip_prefix("//! |")?.split('|').next());
     let order: Vec<&str> = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
     let mut violations = Vec::new();
-    for Source { path, text, .. } in sources() {
+    for SourceFile { path, text, .. } in sources() {
         let Some(file) = path.strip_prefix("cli/").filter(|file| *file != "lib.rs") else {
             continue;
         };
@@ -300,7 +302,7 @@ fn every_folder_of_src_is_a_package() {
 #[test]
 fn texts_that_only_front_ends_use_are_not_in_i18n() {
     let sources = sources();
-    let is_below = |source: &&Source| matches!(layer_of(&source.module), Some(5 | 6));
+    let is_below = |source: &&SourceFile| matches!(layer_of(&source.module), Some(5 | 6));
     for file in sources.iter().filter_map(|source| source.path.strip_prefix("i18n/")) {
         let name = file.split(['/', '.']).next().unwrap();
         let is_mechanism =
@@ -313,28 +315,28 @@ fn texts_that_only_front_ends_use_are_not_in_i18n() {
 
 #[test]
 fn every_file_opens_with_a_header_and_stays_short() {
-    let mut wrong = Vec::new();
-    for Source { module, path, text } in sources() {
+    let mut violations = Vec::new();
+    for SourceFile { module, path, text } in sources() {
         if !text.starts_with("//!") {
-            wrong.push(format!("src/{path}: no header"));
+            violations.push(format!("src/{path}: no header"));
         }
         let lines = text.lines().count();
-        if lines > LINES_MAX {
-            wrong.push(format!("src/{path}: {lines} lines, at most {LINES_MAX}"));
+        if lines > MAX_FILE_LINES {
+            violations.push(format!("src/{path}: {lines} lines, at most {MAX_FILE_LINES}"));
         }
         for (number, line) in text.lines().enumerate() {
             let hides_imports = line.contains("use crate::{") && does_io(&module).is_none();
             if line.contains("FIXME") || line.contains("XXX") || hides_imports {
-                wrong.push(format!("src/{path}:{}: {}", number + 1, line.trim()));
+                violations.push(format!("src/{path}:{}: {}", number + 1, line.trim()));
             }
         }
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
 #[test]
-fn below_layer_5_the_real_world_does_not_exist() {
-    let mut wrong = Vec::new();
+fn layers_below_5_use_no_io_threads_or_clocks() {
+    let mut violations = Vec::new();
     for source in sources() {
         let is_pure = does_io(&source.module) == Some(false) && !source.path.contains("tests");
         if !is_pure && layer_of(&source.module).is_none_or(|layer| layer >= 5) {
@@ -342,16 +344,16 @@ fn below_layer_5_the_real_world_does_not_exist() {
         }
         for (number, line) in code_lines(&source.text) {
             if let Some(ban) = BANNED_BELOW_5.iter().find(|ban| line.contains(**ban)) {
-                wrong.push(format!("src/{}:{number}: {ban}", source.path));
+                violations.push(format!("src/{}:{number}: {ban}", source.path));
             }
         }
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
 #[test]
-fn bans_are_lifted_only_where_it_is_allowed() {
-    let mut wrong = Vec::new();
+fn only_exempt_files_disable_lints() {
+    let mut violations = Vec::new();
     for source in sources() {
         let is_front_end = layer_of(&source.module).is_some_and(|layer| layer >= 7)
             || source.module == "main"
@@ -360,13 +362,13 @@ fn bans_are_lifted_only_where_it_is_allowed() {
             ["clippy::disallowed_types", "clippy::disallowed_methods", "clippy::print_stdout"]
         {
             let lifted = code_lines(&source.text).any(|(_, line)| line.contains(ban));
-            let allowed = LIFTED.contains(&(source.path.as_str(), ban));
+            let allowed = LINT_EXEMPTIONS.contains(&(source.path.as_str(), ban));
             if lifted && !is_front_end && !allowed {
-                wrong.push(format!("src/{}: lifts {ban}", source.path));
+                violations.push(format!("src/{}: lifts {ban}", source.path));
             }
         }
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
 /// The names in `src/programs/catalog`, sorted, with their texts.
@@ -412,13 +414,13 @@ fn the_engine_and_the_caveats_name_no_third_party_image() {
     let names = lists.flat_map(|(list, _)| list.split('"').skip(1).step_by(2));
     let names: BTreeSet<&str> = names.filter(|name| !COMMON_WORDS.contains(name)).collect();
     assert!(names.contains("postgres") && names.contains("prom/prometheus"));
-    let is_name = |letter: char| letter.is_ascii_alphanumeric() || "-_./".contains(letter);
+    let is_name = |ch: char| ch.is_ascii_alphanumeric() || "-_./".contains(ch);
     let is_image = |word: &&str| {
         let mut paths = word.match_indices('/').map(|(at, _)| &word[at + 1..]);
         names.contains(word) || paths.any(|rest| names.contains(rest))
     };
-    let mut wrong = Vec::new();
-    for Source { module, path, text } in sources() {
+    let mut violations = Vec::new();
+    for SourceFile { module, path, text } in sources() {
         let is_engine = layer_of(&module).is_some_and(|layer| layer < 5)
             && !["api", "programs", "texts"].contains(&module.as_str());
         let is_exempt = path.contains("tests") || ADD_ONS.contains(&path.as_str());
@@ -430,16 +432,17 @@ fn the_engine_and_the_caveats_name_no_third_party_image() {
         for (number, line) in code_lines(text) {
             let mut words =
                 line.split('"').skip(1).step_by(2).flat_map(|text| text.split(|c| !is_name(c)));
-            wrong.extend(words.find(is_image).map(|image| format!("src/{path}:{number}: {image}")));
+            violations
+                .extend(words.find(is_image).map(|image| format!("src/{path}:{number}: {image}")));
         }
     }
-    assert!(wrong.is_empty(), "move these to src/programs:\n{}", wrong.join("\n"));
+    assert!(violations.is_empty(), "move these to src/programs:\n{}", violations.join("\n"));
 }
 
 #[test]
 fn tests_start_the_program_without_the_users_data_folder() {
     let mut files = Vec::new();
-    collect(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests"), &mut files);
+    collect_rust_files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests"), &mut files);
     let direct = concat!("Command::new(env!(", "\"CARGO_BIN_EXE_prova\"))");
     files.retain(|file| std::fs::read_to_string(file).unwrap().contains(direct));
     assert!(files.is_empty(), "use `program::command()` of tests/common in {files:?}");

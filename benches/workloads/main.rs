@@ -1,7 +1,6 @@
-//! Pods per second of real time for the workloads of Kubernetes' own benchmark of its scheduler.
+//! Measures pods per second for the workloads of Kubernetes' scheduler benchmark.
 //!
-//! It measures the decisions (filters, scores, preemption, the snapshot), as upstream's does but
-//! for the API server between them.
+//! Like upstream, it covers filtering, scoring, preemption and the snapshot, but not the API server.
 //!
 //! `cargo bench --bench workloads [-- NAME]`; with `-- --tiny` (and in `cargo test`) it only checks
 //! that all pods find a node.
@@ -25,18 +24,18 @@ use prova::scheduler::preemption::{
 use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
 use serde_json::{Value, json};
 
-use table::{Beside, GPU, HOST, WORKLOADS, Workload, ZONE};
+use table::{BackgroundLoad, GPU, HOST, SchedulerWorkload, WORKLOADS, ZONE};
 
-/// What goes on beside the measured pods happens once for so many of them.
-const NOW_AND_THEN: u32 = 100;
-/// `--tiny` is so many times smaller.
-const TINY: u32 = 200;
+/// The number of measured pods between two rounds of background load.
+const BACKGROUND_INTERVAL: u32 = 100;
+/// `--tiny` divides all sizes by this factor.
+const TINY_DIVISOR: u32 = 200;
 
 /// Source: scheduler_perf/templates/node-default.yaml. A single node has room for all pods.
-fn node(number: u32, workload: &Workload) -> Arc<Node> {
+fn node(number: u32, workload: &SchedulerWorkload) -> Arc<Node> {
     let name = format!("node-{number}");
     let size = if workload.nodes == 1 { 1000 } else { 1 };
-    let tainted = workload.beside == Beside::Taints && number % 6 == 5;
+    let tainted = workload.background == BackgroundLoad::Taints && number % 6 == 5;
     let taints = Vec::from_iter(tainted.then(|| json!({"key": "foo", "effect": "NoSchedule"})));
     let node = json!({
         "metadata": {"name": name, "labels": {HOST: name, ZONE: format!("zone-{}", number % 3)}},
@@ -73,41 +72,41 @@ fn service() -> Service {
 
 /// A scheduler without its queue and its requests.
 struct Bench<'w> {
-    workload: &'w Workload,
+    workload: &'w SchedulerWorkload,
     profile: Profile,
     algorithm: Algorithm,
     snapshot: Snapshot,
-    chance: Stream,
+    rng: Stream,
 }
 
 impl Bench<'_> {
-    fn new(workload: &Workload, nodes: u32) -> Bench<'_> {
+    fn new(workload: &SchedulerWorkload, nodes: u32) -> Bench<'_> {
         let mut snapshot = Snapshot::default();
         (0..nodes).for_each(|number| snapshot.set_node(node(number, workload)));
         let labels: Labels = [("team", "devops")].into_iter().collect();
         snapshot.set_namespace(&"default".into(), Some(&labels));
-        if workload.beside == Beside::Service {
+        if workload.background == BackgroundLoad::Service {
             let service = service();
             snapshot.selectors.set_service(&service.metadata.key(), Some(&service));
         }
-        let chance = Stream::new(1, Slot(0), Purpose::named("scheduler-tie"));
+        let rng = Stream::new(1, Slot(0), Purpose::named("scheduler-tie"));
         let (profile, algorithm) = (Profile::default(), Algorithm::default());
-        Bench { workload, profile, algorithm, snapshot, chance }
+        Bench { workload, profile, algorithm, snapshot, rng }
     }
 
-    fn decide(&mut self, info: &Arc<PodInfo>) -> Option<NodeId> {
-        let Bench { profile, algorithm, snapshot, chance, .. } = self;
-        match algorithm.schedule(profile, info, snapshot, || chance) {
+    fn select_node(&mut self, info: &Arc<PodInfo>) -> Option<NodeId> {
+        let Bench { profile, algorithm, snapshot, rng, .. } = self;
+        match algorithm.schedule(profile, info, snapshot, || rng) {
             ScheduleResult::Node(node) => Some(node),
             ScheduleResult::NoNodes | ScheduleResult::Unschedulable { .. } => None,
         }
     }
 
-    /// The pod is assumed on its node, and then heard of as bound.
-    fn place(&mut self, pod: Arc<Pod>) {
+    /// Assumes the pod on a node, then records it as bound.
+    fn schedule_and_bind(&mut self, pod: Arc<Pod>) {
         let mut bound = Pod::clone(&pod);
         let info = Arc::new(PodInfo::of(pod));
-        let node = self.decide(&info).expect("there is room for every pod");
+        let node = self.select_node(&info).expect("there is room for every pod");
         self.snapshot.assume(info, node);
         let name = self.snapshot.node_of(bound.metadata.uid).cloned();
         bound.spec =
@@ -115,15 +114,15 @@ impl Bench<'_> {
         self.snapshot.set_pod(Arc::new(bound));
     }
 
-    /// Makes room for a pod that needs a whole node; it is gone again at once.
+    /// Preempts victims for a pod that needs a whole node. The pod itself is not added.
     fn preempt(&mut self, pod: Arc<Pod>) {
         let info = Arc::new(PodInfo::of(pod));
-        if self.decide(&info).is_some() {
+        if self.select_node(&info).is_some() {
             return;
         }
         let nodes: Vec<NodeId> = self.algorithm.refused().iter().map(|(node, _)| *node).collect();
-        let (share, least) = (MIN_CANDIDATE_NODES_PERCENTAGE, MIN_CANDIDATE_NODES_ABSOLUTE);
-        let search = (&nodes[..], 0, candidates_to_find(nodes.len(), share, least));
+        let (percent, min) = (MIN_CANDIDATE_NODES_PERCENTAGE, MIN_CANDIDATE_NODES_ABSOLUTE);
+        let search = (&nodes[..], 0, candidates_to_find(nodes.len(), percent, min));
         let rules = VictimPolicy { may_go: |_: &PodInfo| true, order: by_importance };
         let found = candidates((&self.profile, &info), &mut self.snapshot, search, &[], &rules);
         for victim in best(found).expect("every node can be emptied").victims {
@@ -131,12 +130,11 @@ impl Bench<'_> {
         }
     }
 
-    /// What happens for the `turn`th time beside the measured pods.
-    fn beside(&mut self, turn: u32) {
-        let other = u32::MAX - turn;
-        match self.workload.beside {
-            Beside::Nothing | Beside::Service | Beside::Taints => {}
-            Beside::Churn => {
+    fn apply_background_load(&mut self, round: u32) {
+        let other = u32::MAX - round;
+        match self.workload.background {
+            BackgroundLoad::Nothing | BackgroundLoad::Service | BackgroundLoad::Taints => {}
+            BackgroundLoad::Churn => {
                 let mut service = service();
                 service.spec.selector = [("color", "green")].into_iter().collect();
                 self.snapshot.selectors.set_service(&service.metadata.key(), Some(&service));
@@ -144,48 +142,53 @@ impl Bench<'_> {
                 self.snapshot.set_node(node(other, self.workload));
                 self.snapshot.remove_node(&format!("node-{other}"));
             }
-            Beside::Hopeless => {
+            BackgroundLoad::Unschedulable => {
                 let info = Arc::new(PodInfo::of(pod(other, json!({}), "9")));
-                assert!(self.decide(&info).is_none());
+                assert!(self.select_node(&info).is_none());
             }
-            Beside::Preemptors => self.preempt(pod(other, json!({"priority": 10}), "4")),
-            Beside::Deletions => drop(self.snapshot.remove_pod(Uid::new(u64::from(turn) + 1))),
+            BackgroundLoad::Preemptors => self.preempt(pod(other, json!({"priority": 10}), "4")),
+            BackgroundLoad::Deletions => {
+                drop(self.snapshot.remove_pod(Uid::new(u64::from(round) + 1)))
+            }
         }
     }
 }
 
-/// Pods per second.
-fn play(workload: &Workload, smaller: u32) -> f64 {
-    let mut bench = Bench::new(workload, workload.nodes.div_ceil(smaller));
-    let (before, measured) = (workload.pods.0 / smaller, workload.pods.1 / smaller);
-    // A pod that names its node must find it in a small cluster, too.
-    let spec = |number: u32| (workload.spec)(if smaller == 1 { number } else { number % 50 });
+/// Returns pods per second.
+fn measure_throughput(workload: &SchedulerWorkload, divisor: u32) -> f64 {
+    let mut bench = Bench::new(workload, workload.nodes.div_ceil(divisor));
+    let (before, measured) = (workload.pods.0 / divisor, workload.pods.1 / divisor);
+    // A pod pinned to a node needs that node to exist in a small cluster too.
+    let spec = |number: u32| (workload.spec)(if divisor == 1 { number } else { number % 50 });
     let mut pods = (0..before + measured).map(|number| pod(number, spec(number), "100m"));
-    (0..before).zip(&mut pods).for_each(|(_, pod)| bench.place(pod));
-    let waiting: Vec<Arc<Pod>> = pods.collect();
+    (0..before).zip(&mut pods).for_each(|(_, pod)| bench.schedule_and_bind(pod));
+    let pending: Vec<Arc<Pod>> = pods.collect();
     let start = Instant::now();
-    for (number, pod) in (0..).zip(waiting) {
-        if number % NOW_AND_THEN == 0 {
-            bench.beside(number / NOW_AND_THEN);
+    for (number, pod) in (0..).zip(pending) {
+        if number % BACKGROUND_INTERVAL == 0 {
+            bench.apply_background_load(number / BACKGROUND_INTERVAL);
         }
-        bench.place(pod);
+        bench.schedule_and_bind(pod);
     }
     f64::from(measured) / start.elapsed().as_secs_f64()
 }
 
 fn main() {
     let args: Vec<String> = std::env::args().skip(1).collect();
-    let has = |flag: &str| args.iter().any(|arg| arg == flag);
-    let smaller = if has("--bench") && !has("--tiny") { 1 } else { TINY };
-    let only = args.iter().find(|arg| !arg.starts_with('-'));
+    let has_flag = |flag: &str| args.iter().any(|arg| arg == flag);
+    let divisor = if has_flag("--bench") && !has_flag("--tiny") { 1 } else { TINY_DIVISOR };
+    let filter = args.iter().find(|arg| !arg.starts_with('-'));
     println!(
         "{:<40} {:>6} {:>7} {:>9} {:>11}",
         "workload", "nodes", "pods", "pods/s", "Kubernetes"
     );
-    for workload in WORKLOADS.iter().filter(|it| only.is_none_or(|only| it.name.contains(only))) {
-        let Workload { name, nodes, pods: (_, pods), threshold, .. } = workload;
+    for workload in WORKLOADS
+        .iter()
+        .filter(|workload| filter.is_none_or(|filter| workload.name.contains(filter)))
+    {
+        let SchedulerWorkload { name, nodes, pods: (_, pods), threshold, .. } = workload;
         let (rate, nodes, pods) =
-            (play(workload, smaller), nodes.div_ceil(smaller), pods / smaller);
+            (measure_throughput(workload, divisor), nodes.div_ceil(divisor), pods / divisor);
         println!("{name:<40} {nodes:>6} {pods:>7} {rate:>9.0} {threshold:>11}");
     }
 }

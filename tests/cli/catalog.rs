@@ -23,79 +23,82 @@ fn scenario(programs: &str) -> String {
 }
 
 /// A folder with `web.yaml`, the scenario `a.ron` and `entries/web.ron`.
-fn place(name: &str, programs: &str, entry: &str) -> PathBuf {
-    let place = folder(&format!("catalog-{name}"));
-    std::fs::create_dir_all(place.join("entries")).unwrap();
+fn create_dir(name: &str, programs: &str, entry: &str) -> PathBuf {
+    let dir = folder(&format!("catalog-{name}"));
+    std::fs::create_dir_all(dir.join("entries")).unwrap();
     for (file, text) in
         [("web.yaml", &*manifest()), ("a.ron", &scenario(programs)), ("entries/web.ron", entry)]
     {
-        std::fs::write(place.join(file), text).unwrap();
+        std::fs::write(dir.join(file), text).unwrap();
     }
-    place
+    dir
 }
 
 #[track_caller]
-fn ends(wanted: i32, line: &str, place: &PathBuf) -> Output {
-    let output = prova(&line.split(' ').collect::<Vec<_>>(), place);
-    assert_eq!(code(&output), wanted, "{line}\n{}{}", out(&output), err(&output));
+fn assert_exit_code(expected: i32, line: &str, dir: &PathBuf) -> Output {
+    let output = prova(&line.split(' ').collect::<Vec<_>>(), dir);
+    assert_eq!(code(&output), expected, "{line}\n{}{}", out(&output), err(&output));
     output
 }
 
 #[test]
 fn an_entry_of_a_scenario_changes_the_outcome() {
-    ends(0, "run a.ron", &place("none", "", NEEDS_TOKEN));
-    ends(1, "run a.ron", &place("file", "\"entries/web.ron\"", NEEDS_TOKEN));
-    ends(1, "run a.ron", &place("inline", &format!("inline(r#\"{NEEDS_TOKEN}\"#)"), ""));
+    assert_exit_code(0, "run a.ron", &create_dir("none", "", NEEDS_TOKEN));
+    assert_exit_code(1, "run a.ron", &create_dir("file", "\"entries/web.ron\"", NEEDS_TOKEN));
+    assert_exit_code(
+        1,
+        "run a.ron",
+        &create_dir("inline", &format!("inline(r#\"{NEEDS_TOKEN}\"#)"), ""),
+    );
 }
 
 #[test]
-fn the_option_changes_the_outcome_before_and_after_the_verb() {
-    let place = place("option", "", NEEDS_TOKEN);
-    ends(0, "run web.yaml --until 40s", &place);
-    ends(1, "--catalog entries run a.ron", &place);
-    let output = ends(1, "run web.yaml --until 40s --catalog entries", &place);
+fn catalog_option_works_before_and_after_the_subcommand() {
+    let dir = create_dir("option", "", NEEDS_TOKEN);
+    assert_exit_code(0, "run web.yaml --until 40s", &dir);
+    assert_exit_code(1, "--catalog entries run a.ron", &dir);
+    let output = assert_exit_code(1, "run web.yaml --until 40s --catalog entries", &dir);
     assert!(out(&output).contains("--catalog entries"), "the command that repeats the run");
 }
 
 #[test]
 fn the_option_overrides_built_in_entries_and_those_of_the_scenario() {
     let entry = r#"(repositories: ["postgres", "shop/web"], runs: server)"#;
-    let place = place("override", &format!("inline(r#\"{NEEDS_TOKEN}\"#)"), entry);
-    std::fs::write(place.join("db.yaml"), MANIFEST.replace("nginx:1", "postgres:17")).unwrap();
+    let dir = create_dir("override", &format!("inline(r#\"{NEEDS_TOKEN}\"#)"), entry);
+    std::fs::write(dir.join("db.yaml"), MANIFEST.replace("nginx:1", "postgres:17")).unwrap();
     for input in ["a.ron", "db.yaml --until 40s"] {
-        ends(1, &format!("run {input}"), &place);
-        ends(0, &format!("run {input} --catalog entries"), &place);
+        assert_exit_code(1, &format!("run {input}"), &dir);
+        assert_exit_code(0, &format!("run {input} --catalog entries"), &dir);
     }
 }
 
 #[test]
 fn the_kubelet_and_the_caveats_see_added_entries() {
-    let place = place("user", "", r#"(repositories: ["shop/web"], users: [(user: uid(1000))])"#);
+    let dir = create_dir("user", "", r#"(repositories: ["shop/web"], users: [(user: uid(1000))])"#);
     let context = "      securityContext: {runAsNonRoot: true}\n      containers:";
-    std::fs::write(place.join("web.yaml"), manifest().replace("      containers:", context))
-        .unwrap();
-    ends(7, "run web.yaml --until 40s", &place);
-    ends(0, "run web.yaml --until 40s --catalog entries", &place);
+    std::fs::write(dir.join("web.yaml"), manifest().replace("      containers:", context)).unwrap();
+    assert_exit_code(7, "run web.yaml --until 40s", &dir);
+    assert_exit_code(0, "run web.yaml --until 40s --catalog entries", &dir);
     let root = r#"(repositories: ["shop/web"], users: [(user: root)])"#;
-    std::fs::write(place.join("entries/web.ron"), root).unwrap();
-    ends(1, "run web.yaml --until 40s --catalog entries", &place);
+    std::fs::write(dir.join("entries/web.ron"), root).unwrap();
+    assert_exit_code(1, "run web.yaml --until 40s --catalog entries", &dir);
 }
 
 #[test]
 fn a_recording_replays_without_the_folder() {
-    let place = place("recording", "", NEEDS_TOKEN);
-    ends(1, "run a.ron --catalog entries --record r.jsonl", &place);
-    std::fs::remove_dir_all(place.join("entries")).unwrap();
-    ends(0, "replay r.jsonl", &place);
-    ends(6, "run a.ron --catalog entries", &place);
-    std::fs::create_dir(place.join("entries")).unwrap();
-    let output = ends(6, "check a.ron --catalog entries --lang en", &place);
+    let dir = create_dir("recording", "", NEEDS_TOKEN);
+    assert_exit_code(1, "run a.ron --catalog entries --record r.jsonl", &dir);
+    std::fs::remove_dir_all(dir.join("entries")).unwrap();
+    assert_exit_code(0, "replay r.jsonl", &dir);
+    assert_exit_code(6, "run a.ron --catalog entries", &dir);
+    std::fs::create_dir(dir.join("entries")).unwrap();
+    let output = assert_exit_code(6, "check a.ron --catalog entries --lang en", &dir);
     assert!(err(&output).contains("has no catalogue entry"), "{}", err(&output));
 }
 
-struct WithOption(InMemorySources);
+struct SourcesWithCatalog(InMemorySources);
 
-impl Sources for WithOption {
+impl Sources for SourcesWithCatalog {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         self.0.read(name)
     }
@@ -112,7 +115,7 @@ fn a_saved_session_keeps_the_entries() {
         .with("b.ron", r#"(repositories: ["b"])"#);
     let all =
         files.clone().with("a.ron", scenario("\"b.ron\"")).with("entries/web.ron", NEEDS_TOKEN);
-    let (sources, overrides) = (WithOption(all), Overrides::default());
+    let (sources, overrides) = (SourcesWithCatalog(all), Overrides::default());
     let plan = load(&["a.ron"], &overrides, &sources).value.unwrap();
     let text = source_from_arguments::scenario_source(&["a.ron"], &overrides, &plan, &sources)
         .unwrap()
@@ -125,7 +128,7 @@ fn a_saved_session_keeps_the_entries() {
 }
 
 #[test]
-fn a_bad_entry_is_shown_with_its_place_and_a_way_out_in_both_languages() {
+fn bad_entry_is_reported_with_location_and_hint_in_both_languages() {
     let entry = |field: &str| format!("(\n    repositories: [\"shop/web\"],\n    {field},\n)\n");
     for (text, parts) in [
         ("secret: hunter2".to_owned(), ["P0701", "web.ron:1:", "repositories"]),
@@ -136,12 +139,15 @@ fn a_bad_entry_is_shown_with_its_place_and_a_way_out_in_both_languages() {
         (entry("variants: [(repositories: [\"db\"])]"), ["P0706", "web.ron:3:", "repositories"]),
         (entry("ports: 80"), ["P0707", "web.ron:3:", "catalog.md"]),
     ] {
-        let place = place("bad", "", &text);
+        let dir = create_dir("bad", "", &text);
         for (lang, help) in [("tr", "yardım"), ("en", "help")] {
-            let shown =
-                err(&ends(3, &format!("check a.ron --catalog entries --lang {lang}"), &place));
-            assert!(parts.iter().chain([&help]).all(|part| shown.contains(part)), "{shown}");
-            assert!(!shown.contains("hunter2"), "a file that is no entry is not quoted");
+            let stderr = err(&assert_exit_code(
+                3,
+                &format!("check a.ron --catalog entries --lang {lang}"),
+                &dir,
+            ));
+            assert!(parts.iter().chain([&help]).all(|part| stderr.contains(part)), "{stderr}");
+            assert!(!stderr.contains("hunter2"), "a file that is no entry is not quoted");
         }
     }
 }

@@ -1,20 +1,20 @@
-//! The dashboard from the command line: frames, the plain conversation, new scenarios, bad words.
+//! The dashboard's commands: `frame`, plain mode, `new`, and invalid arguments.
 
 use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::{Output, Stdio};
 
-/// A folder of its own for each test.
-fn place(name: &str) -> PathBuf {
+/// Creates an empty directory for one test.
+fn test_dir(name: &str) -> PathBuf {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("pano").join(name);
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).expect("a folder");
     folder
 }
 
-fn prova(words: &[&str], place: &PathBuf, input: &str) -> Output {
+fn prova(args: &[&str], dir: &PathBuf, input: &str) -> Output {
     let mut command = crate::program::command();
-    command.args(words).current_dir(place).env_remove("PROVA_LANG").env_remove("NO_COLOR");
+    command.args(args).current_dir(dir).env_remove("PROVA_LANG").env_remove("NO_COLOR");
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().expect("the program runs");
     let mut stdin = child.stdin.take().expect("a pipe");
@@ -32,14 +32,14 @@ fn err(output: &Output) -> String {
 }
 
 #[test]
-fn a_frame_has_four_forms_and_the_size_that_was_asked_for() {
-    let here = place("frame");
+fn frame_supports_four_formats_and_the_requested_size() {
+    let dir = test_dir("frame");
     let frame = |more: &[&str]| {
-        let mut words = vec!["frame", "node-failure", "--at", "çökme"];
-        words.extend(more);
-        let drawn = prova(&words, &here, "");
-        assert_eq!(drawn.status.code(), Some(0), "{}", err(&drawn));
-        out(&drawn)
+        let mut args = vec!["frame", "node-failure", "--at", "çökme"];
+        args.extend(more);
+        let output = prova(&args, &dir, "");
+        assert_eq!(output.status.code(), Some(0), "{}", err(&output));
+        out(&output)
     };
     let text = frame(&["--size", "100x30", "--view", "raft"]);
     assert_eq!(text.lines().count(), 30);
@@ -51,9 +51,9 @@ fn a_frame_has_four_forms_and_the_size_that_was_asked_for() {
 }
 
 #[test]
-fn words_that_make_no_frame_are_answered_with_a_way_out() {
-    let here = place("wrong");
-    let wrong: [(&[&str], i32, &str); 6] = [
+fn invalid_frame_arguments_get_a_hint() {
+    let dir = test_dir("wrong");
+    let cases: [(&[&str], i32, &str); 6] = [
         (&["frame", "node-failure", "--at", "yarın"], 2, "yarın"),
         (&["frame", "node-failure", "--size", "3x3"], 2, "80x24"),
         (&["frame", "node-failure", "--view", "resim"], 2, "raft"),
@@ -61,164 +61,165 @@ fn words_that_make_no_frame_are_answered_with_a_way_out() {
         (&["dashboard", "node-failur"], 6, "node-failure"),
         (&["new", "x.ron", "--from-session"], 6, ".prova/oturum.ron"),
     ];
-    for (words, code, hint) in wrong {
-        let said = prova(words, &here, "");
-        assert_eq!(said.status.code(), Some(code), "{words:?}: {}", err(&said));
-        assert!(err(&said).contains(hint), "{words:?}: {}", err(&said));
+    for (args, code, hint) in cases {
+        let output = prova(args, &dir, "");
+        assert_eq!(output.status.code(), Some(code), "{args:?}: {}", err(&output));
+        assert!(err(&output).contains(hint), "{args:?}: {}", err(&output));
     }
 }
 
 #[test]
-fn a_plain_conversation_is_the_same_dashboard() {
-    let here = place("plain");
-    let said =
-        prova(&["dashboard", "node-failure", "--plain"], &here, ":git 110s\n3\nw\nesc\n2\nq\n");
-    assert_eq!(said.status.code(), Some(0), "{}", err(&said));
-    let text = out(&said);
-    for wanted in
+fn plain_mode_shows_the_dashboard_as_text() {
+    let dir = test_dir("plain");
+    let output =
+        prova(&["dashboard", "node-failure", "--plain"], &dir, ":git 110s\n3\nw\nesc\n2\nq\n");
+    assert_eq!(output.status.code(), Some(0), "{}", err(&output));
+    let text = out(&output);
+    for expected in
         ["110,000 s / 540 s", "Son önemli olay", "Neden?", "Node; Sayı: 4", "Zaman çizgisinde"]
     {
-        assert!(text.contains(wanted), "{wanted} in {text}");
+        assert!(text.contains(expected), "{expected} in {text}");
     }
     assert!(text.lines().all(|line| !line.contains('\u{1b}')), "no escape sequence is said");
-    // What can be pressed is said once, in letters that can be typed.
+    // The key bindings are printed once, as characters that can be typed.
     for once in ["Görünümler: 1 Harita, 2 Nesne", "Tuşlar: Space oynat, , . adım, < > olay"] {
         assert_eq!(text.matches(once).count(), 1, "{once} in {text}");
     }
-    // Before the fault is reached nobody is told what it will be.
+    // The fault is not revealed before playback reaches it.
     let first = text.split("110,000 s / 540 s").next().expect("a first screen");
     assert!(first.contains("henüz olmamış bir adım") && !first.contains("elektriği"), "{first}");
 }
 
 #[test]
-fn keys_of_ones_own_are_read_from_their_file_and_a_broken_one_is_told() {
-    let here = place("keys");
-    let talk = |file: &str, input: &str| {
-        std::fs::create_dir_all(here.join(".prova")).expect("a folder");
-        std::fs::write(here.join(".prova/tuslar.ron"), file).expect("a file");
-        let said = prova(&["dashboard", "node-failure", "--plain"], &here, input);
-        assert_eq!(said.status.code(), Some(0), "{}", err(&said));
-        (out(&said), err(&said))
+fn custom_key_bindings_are_loaded_and_errors_reported() {
+    let dir = test_dir("keys");
+    let run_with_keys = |file: &str, input: &str| {
+        std::fs::create_dir_all(dir.join(".prova")).expect("a folder");
+        std::fs::write(dir.join(".prova/tuslar.ron"), file).expect("a file");
+        let output = prova(&["dashboard", "node-failure", "--plain"], &dir, input);
+        assert_eq!(output.status.code(), Some(0), "{}", err(&output));
+        (out(&output), err(&output))
     };
     let keys = r#"(version: 1, keys: {"git": ["ö"], "komutlar": ["^K"], "neden?": ["F"]})"#;
-    let (text, wrong) = talk(keys, "ö\n110s\n:Raft\nF\n");
-    assert_eq!(wrong, "");
-    for wanted in ["ö git", "F neden?", "^K komutlar", "· F),", "110,000 s / 540 s"] {
-        assert!(text.contains(wanted), "{wanted} in {text}");
+    let (text, stderr) = run_with_keys(keys, "ö\n110s\n:Raft\nF\n");
+    assert_eq!(stderr, "");
+    for expected in ["ö git", "F neden?", "^K komutlar", "· F),", "110,000 s / 540 s"] {
+        assert!(text.contains(expected), "{expected} in {text}");
     }
     assert!(text.contains("Raft") && text.contains(". Neden?"), "{text}");
-    let drawn = prova(&["frame", "node-failure"], &here, "");
-    assert!(out(&drawn).contains("ö git"), "{}", out(&drawn));
-    let (text, wrong) = talk("(version: 1, keys: {\n  \"needen\": [\"F\"],\n})", "w\n");
-    for wanted in ["hata[P0901]", ".prova/tuslar.ron:2:3", "^^^^^^^^", "`neden`"] {
-        assert!(wrong.contains(wanted), "{wanted} in {wrong}");
+    let output = prova(&["frame", "node-failure"], &dir, "");
+    assert!(out(&output).contains("ö git"), "{}", out(&output));
+    let (text, stderr) = run_with_keys("(version: 1, keys: {\n  \"needen\": [\"F\"],\n})", "w\n");
+    for expected in ["hata[P0901]", ".prova/tuslar.ron:2:3", "^^^^^^^^", "`neden`"] {
+        assert!(stderr.contains(expected), "{expected} in {stderr}");
     }
     assert!(text.contains("Öntanımlı tuşlar geçerli: .prova/tuslar.ron:2:3:"), "{text}");
     assert!(text.contains("w neden?") && text.contains(". Neden?"), "{text}");
-    let page = prova(&["explain", "P0903"], &here, "");
+    let page = prova(&["explain", "P0903"], &dir, "");
     assert!(out(&page).contains("tek bir iş"), "{}", out(&page));
 }
 
 #[test]
-fn a_slip_in_a_deed_is_told_with_its_place_on_one_line() {
-    let here = place("slip");
-    let talk = ":do crash(nod(\"n2\"))\n";
-    let said = prova(&["dashboard", "node-failure", "--plain", "--lang", "en"], &here, talk);
-    let text = out(&said);
+fn typo_in_an_action_is_reported_with_its_location() {
+    let dir = test_dir("slip");
+    let input = ":do crash(nod(\"n2\"))\n";
+    let output = prova(&["dashboard", "node-failure", "--plain", "--lang", "en"], &dir, input);
+    let text = out(&output);
     assert!(text.contains("1:7: `crash.target` has no choice called `nod` (P0212)"), "{text}");
 }
 
 #[test]
-fn a_number_chooses_what_its_sentence_speaks_of() {
-    let here = place("choose");
-    let first = prova(&["dashboard", "node-failure", "--plain"], &here, ":git 110s\n2\n");
+fn plain_mode_selects_a_row_by_number() {
+    let dir = test_dir("choose");
+    let first = prova(&["dashboard", "node-failure", "--plain"], &dir, ":git 110s\n2\n");
     let text = out(&first);
     let row = text.lines().rev().find(|line| line.contains("Pod; Sayı")).expect("the row of pods");
     let number = row.split('.').next().expect("a number");
-    let talk = format!(":git 110s\n2\nseç {number}\nenter\nseç 1\n");
-    let said = prova(&["dashboard", "node-failure", "--plain"], &here, &talk);
-    assert!(out(&said).contains("backend-"), "{}", out(&said));
-    assert!(err(&said).contains("1."), "{}", err(&said));
+    let input = format!(":git 110s\n2\nseç {number}\nenter\nseç 1\n");
+    let output = prova(&["dashboard", "node-failure", "--plain"], &dir, &input);
+    assert!(out(&output).contains("backend-"), "{}", out(&output));
+    assert!(err(&output).contains("1."), "{}", err(&output));
 }
 
 #[test]
-fn a_new_scenario_is_valid_and_never_written_over() {
-    let here = place("new");
-    let first = prova(&["new", "benim.ron"], &here, "");
+fn new_scenario_is_valid_and_never_overwritten() {
+    let dir = test_dir("new");
+    let first = prova(&["new", "benim.ron"], &dir, "");
     assert_eq!(first.status.code(), Some(0), "{}", err(&first));
-    let checked = prova(&["check", "benim.ron"], &here, "");
+    let checked = prova(&["check", "benim.ron"], &dir, "");
     assert_eq!(checked.status.code(), Some(0), "{}", err(&checked));
-    let again = prova(&["new", "benim.ron"], &here, "");
+    let again = prova(&["new", "benim.ron"], &dir, "");
     assert_eq!(again.status.code(), Some(6), "{}", err(&again));
 }
 
 #[test]
-fn deeds_in_a_conversation_are_saved_as_a_scenario_that_runs() {
-    let here = place("save");
-    let talk = ":git 30s\n:eylem crash(target: node(\"n1\"), for: \"20s\")\n:kaydet benim.ron\nq\n";
-    let said = prova(&["dashboard", "node-failure", "--plain"], &here, talk);
-    assert_eq!(said.status.code(), Some(0), "{}", err(&said));
-    let saved = std::fs::read_to_string(here.join("benim.ron")).expect("the scenario");
+fn plain_mode_actions_are_saved_as_a_runnable_scenario() {
+    let dir = test_dir("save");
+    let input =
+        ":git 30s\n:eylem crash(target: node(\"n1\"), for: \"20s\")\n:kaydet benim.ron\nq\n";
+    let output = prova(&["dashboard", "node-failure", "--plain"], &dir, input);
+    assert_eq!(output.status.code(), Some(0), "{}", err(&output));
+    let saved = std::fs::read_to_string(dir.join("benim.ron")).expect("the scenario");
     assert!(saved.contains("crash(target: node(\"n1\"), for: \"20s\")"), "{saved}");
-    let ran = prova(&["run", "benim.ron", "-q"], &here, "");
+    let ran = prova(&["run", "benim.ron", "-q"], &dir, "");
     assert!(matches!(ran.status.code(), Some(0 | 1)), "{}", err(&ran));
 }
 
 #[test]
 fn a_session_of_manifests_alone_is_saved_as_a_scenario() {
-    let here = place("manifest-save");
+    let dir = test_dir("manifest-save");
     let yaml = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: c, image: \"nginx:1\"}]}\n";
-    std::fs::create_dir(here.join("k8s")).expect("a folder");
-    std::fs::write(here.join("k8s/web.yaml"), yaml).expect("a file");
-    let talk = ":git 30s\n:eylem crash(node(\"n1\"))\n:kaydet kendi/benim.ron\nq\n";
-    let words = ["dashboard", "k8s/web.yaml", "--nodes", "2", "--seed", "9", "--plain"];
-    let said = prova(&words, &here, talk);
-    assert_eq!(said.status.code(), Some(0), "{}", err(&said));
-    let saved = std::fs::read_to_string(here.join("kendi/benim.ron")).expect("the scenario");
-    for wanted in ["crash(node(\"n1\"))", "\"../k8s/web.yaml\"", "count: 2", "seed: 9"] {
-        assert!(saved.contains(wanted), "{wanted}: {saved}");
+    std::fs::create_dir(dir.join("k8s")).expect("a folder");
+    std::fs::write(dir.join("k8s/web.yaml"), yaml).expect("a file");
+    let input = ":git 30s\n:eylem crash(node(\"n1\"))\n:kaydet kendi/benim.ron\nq\n";
+    let args = ["dashboard", "k8s/web.yaml", "--nodes", "2", "--seed", "9", "--plain"];
+    let output = prova(&args, &dir, input);
+    assert_eq!(output.status.code(), Some(0), "{}", err(&output));
+    let saved = std::fs::read_to_string(dir.join("kendi/benim.ron")).expect("the scenario");
+    for expected in ["crash(node(\"n1\"))", "\"../k8s/web.yaml\"", "count: 2", "seed: 9"] {
+        assert!(saved.contains(expected), "{expected}: {saved}");
     }
-    let checked = prova(&["check", "kendi/benim.ron"], &here, "");
+    let checked = prova(&["check", "kendi/benim.ron"], &dir, "");
     assert_eq!(checked.status.code(), Some(0), "{}", err(&checked));
 }
 
 #[test]
 fn manifests_without_a_scenario_open_too() {
-    let here = place("manifest");
+    let dir = test_dir("manifest");
     let yaml = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: c, image: \"nginx:1\"}]}\n";
-    std::fs::write(here.join("web.yaml"), yaml).expect("a file");
-    let drawn = prova(&["frame", "web.yaml", "--nodes", "2", "--at", "30s"], &here, "");
-    assert_eq!(drawn.status.code(), Some(0), "{}", err(&drawn));
-    assert!(out(&drawn).contains("● web"), "{}", out(&drawn));
+    std::fs::write(dir.join("web.yaml"), yaml).expect("a file");
+    let output = prova(&["frame", "web.yaml", "--nodes", "2", "--at", "30s"], &dir, "");
+    assert_eq!(output.status.code(), Some(0), "{}", err(&output));
+    assert!(out(&output).contains("● web"), "{}", out(&output));
     let broken = yaml.replace("kind: Pod", "kind: Pood");
-    std::fs::write(here.join("web.yaml"), broken).expect("a file");
-    let said = prova(&["frame", "web.yaml"], &here, "");
-    assert_eq!(said.status.code(), Some(3), "{}", err(&said));
-    assert!(err(&said).contains("web.yaml:2"), "{}", err(&said));
+    std::fs::write(dir.join("web.yaml"), broken).expect("a file");
+    let output = prova(&["frame", "web.yaml"], &dir, "");
+    assert_eq!(output.status.code(), Some(3), "{}", err(&output));
+    assert!(err(&output).contains("web.yaml:2"), "{}", err(&output));
 }
 
 #[test]
-fn an_exercise_is_answered_in_the_conversation_and_remembered() {
-    let here = place("exercise");
-    let talk = "l\n14-a\nenter\n48.7\nenter\n350\nenter\n\u{131}rmak\n1m2.5s\nh\nesc\nq\n";
-    let said = prova(&["dashboard", "--plain"], &here, talk);
-    let text = out(&said);
-    assert_eq!(said.status.code(), Some(0), "{}", err(&said));
+fn plain_mode_saves_exercise_answers_and_progress() {
+    let dir = test_dir("exercise");
+    let input = "l\n14-a\nenter\n48.7\nenter\n350\nenter\n\u{131}rmak\n1m2.5s\nh\nesc\nq\n";
+    let output = prova(&["dashboard", "--plain"], &dir, input);
+    let text = out(&output);
+    assert_eq!(output.status.code(), Some(0), "{}", err(&output));
     assert!(text.contains("Önce tahmin edin"), "{text}");
     assert!(text.contains("bir sayı ya da süre ister"), "{text}");
-    // A wrong guess says in which direction, and not the answer.
+    // A wrong guess is reported as too high or too low, without the answer.
     assert!(text.contains("yanıtınız 62,5 s: doğrusu daha büyük"), "{text}");
     assert!(text.contains("tahmin 48,7 s · olan 48,67 s"), "{text}");
     assert!(text.contains("1/4"), "{text}");
-    let answers = here.join("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron");
+    let answers = dir.join("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron");
     let answers = std::fs::read_to_string(answers).expect("the learner's file");
     assert!(answers.starts_with("// Saniye olarak") && answers.contains("hazir: \"1m2.5s\""));
-    let progress = std::fs::read_to_string(here.join(".prova/ilerleme.ron")).expect("the progress");
+    let progress = std::fs::read_to_string(dir.join(".prova/ilerleme.ron")).expect("the progress");
     assert!(progress.contains("attempts: 1") && progress.contains("hint: 1"), "{progress}");
-    // Another terminal writes another record; the next one that is written here leaves it.
-    let skipped = prova(&["learn", "02-a", "--skip"], &here, "");
+    // Progress saved by another process survives the next save.
+    let skipped = prova(&["learn", "02-a", "--skip"], &dir, "");
     assert_eq!(skipped.status.code(), Some(0), "{}", err(&skipped));
-    prova(&["dashboard", "--plain"], &here, "l\n14-a\nh\nesc\nq\n");
-    let progress = std::fs::read_to_string(here.join(".prova/ilerleme.ron")).expect("the progress");
+    prova(&["dashboard", "--plain"], &dir, "l\n14-a\nh\nesc\nq\n");
+    let progress = std::fs::read_to_string(dir.join(".prova/ilerleme.ron")).expect("the progress");
     assert!(progress.contains("skipped") && progress.contains("hint: 2"), "{progress}");
 }

@@ -6,15 +6,15 @@ use serde_json::Value;
 
 use crate::{code, err, folder, out, prova};
 
-fn said(words: &[&str], place: &PathBuf) -> (i32, String) {
-    let output = prova(words, place);
+fn run_prova(args: &[&str], dir: &PathBuf) -> (i32, String) {
+    let output = prova(args, dir);
     (code(&output), format!("{}{}", out(&output), err(&output)))
 }
 
-fn storm(line: &str, place: &PathBuf) -> (i32, Value) {
-    let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), place);
+fn storm(line: &str, dir: &PathBuf) -> (i32, Value) {
+    let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), dir);
     let report = serde_json::from_str(&out(&output));
-    (code(&output), report.unwrap_or_else(|why| panic!("{why}: {}", err(&output))))
+    (code(&output), report.unwrap_or_else(|error| panic!("{error}: {}", err(&output))))
 }
 
 #[test]
@@ -22,72 +22,75 @@ fn seeded_etcd_storms_are_clean_and_reach_rare_situations() {
     let (exit, report) = storm("storm etcd --runs 15", &folder("etcd-storm-clean"));
     assert_eq!((exit, &report["runs"]), (0, &15.into()), "{report}");
     let situations = report["situations"].as_array().unwrap();
-    let reached = situations.iter().filter(|own| own["runs"] != 0).count();
+    let reached = situations.iter().filter(|situation| situation["runs"] != 0).count();
     assert!(reached >= 12, "{report}");
-    let has_grown = |own: &Value| own["name"] == "single-member-grown" && own["runs"] != 0;
+    let has_grown =
+        |situation: &Value| situation["name"] == "single-member-grown" && situation["runs"] != 0;
     assert!(situations.iter().any(has_grown), "{report}");
 }
 
 #[test]
 fn a_storm_finds_a_bug_and_writes_a_scenario_that_fails_only_with_it() {
-    let place = folder("etcd-storm-bug");
-    let (exit, report) = storm("storm etcd --bug commit-beyond-match --time 15s --runs 30", &place);
+    let dir = folder("etcd-storm-bug");
+    let (exit, report) = storm("storm etcd --bug commit-beyond-match --time 15s --runs 30", &dir);
     let found = &report["violation"];
     assert_eq!((exit, found["property"].as_str()), (1, Some("state-machine-safety")), "{report}");
     assert!(found["faults"].as_u64() < found["drawn_faults"].as_u64(), "{report}");
     let file = found["scenario"].as_str().unwrap();
-    let (exit, text) = said(&["run", file, "--plain"], &place);
+    let (exit, text) = run_prova(&["run", file, "--plain"], &dir);
     assert!(exit == 1 && text.contains("state-machine-safety"), "{text}");
-    assert_eq!(said(&["run", file, "--set", "etcd.bug=none"], &place).0, 0);
+    assert_eq!(run_prova(&["run", file, "--set", "etcd.bug=none"], &dir).0, 0);
 }
 
 #[test]
-fn a_run_whose_history_an_old_disk_has_split_is_counted_and_is_no_violation() {
+fn history_fork_from_a_stale_disk_is_counted_but_not_a_violation() {
     let (exit, report) = storm("storm etcd --seed 5241 --runs 1", &folder("etcd-storm-split"));
     assert_eq!((exit, &report["excused_runs"]), (0, &1.into()), "{report}");
 }
 
 #[test]
-fn the_stall_that_etcd_has_too_is_a_scenario_that_holds() {
-    let words = ["run", "raft/leader-removes-itself", "--lang", "en"];
-    let (exit, text) = said(&words, &folder("etcd-stall"));
+fn leader_self_removal_scenario_reproduces_the_upstream_stall() {
+    let args = ["run", "raft/leader-removes-itself", "--lang", "en"];
+    let (exit, text) = run_prova(&args, &folder("etcd-stall"));
     assert!(exit == 0 && text.contains("a removed member returns only after"), "{text}");
 }
 
 #[test]
 fn a_storm_without_a_kind_names_the_kinds() {
     for line in ["storm --lang en", "storm --merge shards --runs 5 --lang en"] {
-        let (exit, text) = said(&line.split(' ').collect::<Vec<_>>(), &folder("storm-no-kind"));
+        let (exit, text) =
+            run_prova(&line.split(' ').collect::<Vec<_>>(), &folder("storm-no-kind"));
         assert!(exit == 2 && text.contains("etcd, cluster"), "{text}");
     }
 }
 
 #[test]
 fn a_storm_refuses_a_bug_that_would_have_no_effect() {
-    let place = folder("etcd-storm-idle-bug");
+    let dir = folder("etcd-storm-idle-bug");
     for (bugs, hint) in [
         ("ack-before-fsync --bug no-log-check", "only one bug"),
         ("no-leader-election", "prova storm cluster"),
     ] {
         let line = format!("storm etcd --runs 1 --lang en --bug {bugs}");
-        let (exit, text) = said(&line.split(' ').collect::<Vec<_>>(), &place);
+        let (exit, text) = run_prova(&line.split(' ').collect::<Vec<_>>(), &dir);
         assert!(exit == 2 && text.contains(hint), "{text}");
     }
 }
 
 #[test]
-fn a_violation_of_etcd_is_told_in_turkish() {
+fn etcd_violation_is_reported_in_turkish() {
     let line = "storm etcd --runs 1 --time 1s --lang tr --bug ack-before-fsync";
-    let (exit, text) = said(&line.split(' ').collect::<Vec<_>>(), &folder("etcd-storm-turkish"));
+    let (exit, text) =
+        run_prova(&line.split(' ').collect::<Vec<_>>(), &folder("etcd-storm-turkish"));
     assert!(exit == 1 && text.contains("çoğunluğun diskinde değilken"), "{text}");
 }
 
 #[test]
-fn the_dashboard_says_what_broke_at_the_moment_of_a_violation() {
+fn dashboard_shows_the_violated_property_at_the_violation() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/bugs/no-log-check.ron");
-    let place = folder("violation-headline");
+    let dir = folder("violation-headline");
     let frame =
-        |at| said(&["frame", file, "--at", at, "--lang", "en", "--size", "160x40"], &place).1;
+        |at| run_prova(&["frame", file, "--at", at, "--lang", "en", "--size", "160x40"], &dir).1;
     let (before, then) = (frame("1s"), frame("violation"));
     assert!(then.contains("leader-completeness broke at"), "{then}");
     assert!(!before.contains("broke at"), "{before}");
@@ -95,16 +98,17 @@ fn the_dashboard_says_what_broke_at_the_moment_of_a_violation() {
 
 #[test]
 fn the_raft_view_shows_the_entry_that_a_violation_names() {
-    let words = ["frame", "bugs/commit-old-term", "--at", "violation", "--lang", "en"];
-    let (_, frame) = said(&[&words[..], &["--size", "120x36"]].concat(), &folder("violation-log"));
+    let args = ["frame", "bugs/commit-old-term", "--at", "violation", "--lang", "en"];
+    let (_, frame) =
+        run_prova(&[&args[..], &["--size", "120x36"]].concat(), &folder("violation-log"));
     assert!(frame.contains("the committed entry 41"), "{frame}");
     assert_eq!(frame.matches(" 42  │").count(), 3, "each log ends one entry later: {frame}");
 }
 
 #[test]
-fn the_verdict_of_etcd_alone_names_a_missing_leader_and_failed_commands() {
-    let place = folder("etcd-alone-verdicts");
-    for (step, exit, told) in [
+fn etcd_only_verdict_reports_a_missing_leader_and_failed_commands() {
+    let dir = folder("etcd-alone-verdicts");
+    for (step, exit, expected) in [
         (r#"etcdctl("compact 1")"#, 0, "compacted revision 1"),
         (r#"etcdctl("compact 9")"#, 1, "Verdict: 1 command failed"),
         ("corrupt_disk(etcd(1))", 0, "it has no leader at the end"),
@@ -113,31 +117,31 @@ fn the_verdict_of_etcd_alone_names_a_missing_leader_and_failed_commands() {
             r#"(title: "t", until: "5s", cluster: (control_planes: 0, etcd: 1, nodes: []),
                 steps: [(at: "2s", do: etcdctl("put k 1")), (at: "3s", do: {step})])"#
         );
-        std::fs::write(place.join("t.ron"), text).unwrap();
-        let (code, text) = said(&["run", "t.ron", "--lang", "en"], &place);
-        assert!(code == exit && text.contains(told), "{text}");
+        std::fs::write(dir.join("t.ron"), text).unwrap();
+        let (code, text) = run_prova(&["run", "t.ron", "--lang", "en"], &dir);
+        assert!(code == exit && text.contains(expected), "{text}");
     }
 }
 
 #[test]
 fn a_sweep_gives_short_times_in_milliseconds() {
     let line = "sweep raft/randomized-timeouts --seeds 1..5 --measure leaderless-time --lang en";
-    let (_, text) = said(&line.split(' ').collect::<Vec<_>>(), &folder("sweep-milliseconds"));
+    let (_, text) = run_prova(&line.split(' ').collect::<Vec<_>>(), &folder("sweep-milliseconds"));
     assert!(text.contains("leaderless-time [ms]"), "{text}");
 }
 
 #[test]
 fn every_bug_has_a_scenario_that_breaks_its_property_and_holds_without_the_bug() {
-    let place = folder("bug-scenarios");
+    let dir = folder("bug-scenarios");
     let bugs = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/bugs");
-    let files: Vec<PathBuf> = bugs.read_dir().unwrap().map(|own| own.unwrap().path()).collect();
+    let files: Vec<PathBuf> = bugs.read_dir().unwrap().map(|entry| entry.unwrap().path()).collect();
     assert_eq!(files.len(), prova::etcd::EtcdBug::all().count() + 3, "three safeguards besides");
     for file in files {
         let (name, path) = (file.file_stem().unwrap().to_str().unwrap(), file.to_str().unwrap());
         let source = std::fs::read_to_string(&file).unwrap();
         let property =
             source.split_once("Bozulan özellik: `").unwrap().1.split('`').next().unwrap();
-        let (exit, text) = said(&["run", path, "--plain", "--lang", "en"], &place);
+        let (exit, text) = run_prova(&["run", path, "--plain", "--lang", "en"], &dir);
         let is_broken = |line: &str| line.contains("failed:") && line.contains(property);
         assert!(exit == 1 && text.lines().any(is_broken), "{name}: {text}");
         let off = match name {
@@ -149,7 +153,7 @@ fn every_bug_has_a_scenario_that_breaks_its_property_and_holds_without_the_bug()
                 "etcd.bug=none"
             }
         };
-        let (exit, text) = said(&["run", path, "--set", off], &place);
+        let (exit, text) = run_prova(&["run", path, "--set", off], &dir);
         assert_eq!(exit, 0, "{name}: {text}");
     }
 }

@@ -1,4 +1,4 @@
-//! The program as its users meet it: words in, text and exit codes out.
+//! End-to-end tests of the `prova` binary: arguments, output and exit codes.
 //!
 //! Scenarios here are small, so that the whole file runs in seconds without optimisation.
 
@@ -55,8 +55,8 @@ fn scenario(expect: &str) -> String {
     )
 }
 
-const HOLDS: &str = r#"eventually(that: ready("deployment/web", 2), note: "web hazır olur")"#;
-const BREAKS: &str =
+const PASSING: &str = r#"eventually(that: ready("deployment/web", 2), note: "web hazır olur")"#;
+const FAILING: &str =
     r#"eventually(that: ready("deployment/web", 9), within: "25s", note: "dokuz kopya")"#;
 
 fn folder(name: &str) -> PathBuf {
@@ -65,9 +65,9 @@ fn folder(name: &str) -> PathBuf {
     path
 }
 
-fn prova(words: &[&str], place: &PathBuf) -> Output {
+fn prova(args: &[&str], dir: &PathBuf) -> Output {
     let mut command = crate::program::command();
-    command.args(words).current_dir(place).env_remove("PROVA_LANG").env_remove("NO_COLOR");
+    command.args(args).current_dir(dir).env_remove("PROVA_LANG").env_remove("NO_COLOR");
     command.stdin(Stdio::null()).output().unwrap()
 }
 
@@ -83,31 +83,31 @@ fn err(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
-fn with(name: &str, file: &str, text: &str) -> PathBuf {
-    let place = folder(name);
-    std::fs::write(place.join(file), text).unwrap();
-    place
+fn dir_with_file(name: &str, file: &str, text: &str) -> PathBuf {
+    let dir = folder(name);
+    std::fs::write(dir.join(file), text).unwrap();
+    dir
 }
 
 #[test]
 fn help_is_turkish_unless_english_is_asked_for() {
-    let place = folder("help");
-    let turkish = prova(&["--help"], &place);
+    let dir = folder("help");
+    let turkish = prova(&["--help"], &dir);
     assert_eq!(code(&turkish), 0);
     assert!(out(&turkish).contains("Kullanım:") && out(&turkish).contains("calistir"));
-    let english = prova(&["--lang", "en", "--help"], &place);
+    let english = prova(&["--lang", "en", "--help"], &dir);
     assert!(out(&english).contains("Usage:") && !out(&english).contains("Kullanım"));
     for command in ["run", "replay", "sweep", "explain", "check", "completions"] {
-        let page = prova(&[command, "-h"], &place);
+        let page = prova(&[command, "-h"], &dir);
         assert_eq!(code(&page), 0, "{command}");
         assert!(out(&page).contains("Kullanım: prova"), "{command}");
     }
 }
 
 #[test]
-fn a_run_that_keeps_its_promises_ends_with_0_and_a_digest() {
-    let place = with("fine", "a.ron", &scenario(HOLDS));
-    let first = prova(&["run", "a.ron"], &place);
+fn passing_run_exits_with_0_and_prints_a_digest() {
+    let dir = dir_with_file("fine", "a.ron", &scenario(PASSING));
+    let first = prova(&["run", "a.ron"], &dir);
     assert_eq!(code(&first), 0, "{}{}", out(&first), err(&first));
     let text = out(&first);
     for part in ["1/1 beklenti tuttu", "web: 2 pod hazır", "çöktü", "prova run a.ron --seed 1"]
@@ -115,18 +115,18 @@ fn a_run_that_keeps_its_promises_ends_with_0_and_a_digest() {
         assert!(text.contains(part), "{part}\n{text}");
     }
     assert!(!text.contains('\u{1b}'), "no colour in a pipe");
-    assert_eq!(text, out(&prova(&["run", "a.ron"], &place)), "the same run, the same words");
-    let painted = prova(&["run", "a.ron", "--renk=her-zaman"], &place);
-    assert!(out(&painted).contains('\u{1b}'));
-    let plain = prova(&["calistir", "a.ron", "--duz"], &place);
+    assert_eq!(text, out(&prova(&["run", "a.ron"], &dir)), "the same run, the same words");
+    let colored = prova(&["run", "a.ron", "--renk=her-zaman"], &dir);
+    assert!(out(&colored).contains('\u{1b}'));
+    let plain = prova(&["calistir", "a.ron", "--duz"], &dir);
     assert!(!out(&plain).contains(['●', '✖', '✔', '▲', '○']), "{}", out(&plain));
     assert!(out(&plain).contains(" sorun: arıza:") && out(&plain).contains("tuttu: web hazır"));
 }
 
 #[test]
-fn a_broken_expectation_ends_with_1_and_says_what_was_seen() {
-    let place = with("broken", "a.ron", &scenario(BREAKS));
-    let output = prova(&["run", "a.ron"], &place);
+fn failed_expectation_exits_with_1_and_shows_the_observed_value() {
+    let dir = dir_with_file("broken", "a.ron", &scenario(FAILING));
+    let output = prova(&["run", "a.ron"], &dir);
     assert_eq!(code(&output), 1);
     for part in ["dokuz kopya", "beklenen", "görülen", "hazır olan 2, istenen 9"] {
         assert!(out(&output).contains(part), "{part}\n{}", out(&output));
@@ -134,9 +134,9 @@ fn a_broken_expectation_ends_with_1_and_says_what_was_seen() {
 }
 
 #[test]
-fn nonsense_on_the_command_line_ends_with_2_and_a_hint() {
-    let place = folder("usage");
-    for (words, part) in [
+fn invalid_arguments_exit_with_2_and_a_hint() {
+    let dir = folder("usage");
+    for (args, part) in [
         (vec!["run", "--sed", "3"], "--seed"),
         (vec!["rum", "x.ron"], "run"),
         (vec!["first-pod"], "prova run first-pod"),
@@ -147,19 +147,19 @@ fn nonsense_on_the_command_line_ends_with_2_and_a_hint() {
         (vec!["explain", "P9999"], "P9999"),
         (vec!["explain", "first-pod", "nonsense/x"], "nonsense/x"),
     ] {
-        let output = prova(&words, &place);
-        assert_eq!(code(&output), 2, "{words:?}: {}", err(&output));
-        assert!(err(&output).contains(part), "{words:?}: {}", err(&output));
-        assert!(out(&output).is_empty(), "{words:?}");
+        let output = prova(&args, &dir);
+        assert_eq!(code(&output), 2, "{args:?}: {}", err(&output));
+        assert!(err(&output).contains(part), "{args:?}: {}", err(&output));
+        assert!(out(&output).is_empty(), "{args:?}");
     }
 }
 
 #[test]
-fn an_invalid_scenario_ends_with_3_and_points_at_the_word() {
-    let text = scenario(HOLDS).replace("crash(kubelet(\"n1\"))", "crash(kubelet(\"n7\"))");
-    let place = with("invalid", "a.ron", &text);
-    for words in [["run", "a.ron"], ["check", "a.ron"], ["denetle", "a.ron"]] {
-        let output = prova(&words, &place);
+fn invalid_scenario_exits_with_3_and_shows_the_location() {
+    let text = scenario(PASSING).replace("crash(kubelet(\"n1\"))", "crash(kubelet(\"n7\"))");
+    let dir = dir_with_file("invalid", "a.ron", &text);
+    for args in [["run", "a.ron"], ["check", "a.ron"], ["denetle", "a.ron"]] {
+        let output = prova(&args, &dir);
         assert_eq!(code(&output), 3);
         assert!(
             err(&output).contains("a.ron:14:51") && err(&output).contains('^'),
@@ -167,41 +167,41 @@ fn an_invalid_scenario_ends_with_3_and_points_at_the_word() {
             err(&output)
         );
     }
-    let json = prova(&["check", "a.ron", "--json"], &place);
+    let json = prova(&["check", "a.ron", "--json"], &dir);
     let found: Value = serde_json::from_str(&out(&json)).unwrap();
     assert_eq!(found[0]["schema"], "prova.diagnostic/1");
     assert_eq!(found[0]["severity"], "error");
 }
 
 #[test]
-fn an_earlier_end_leaves_out_what_would_come_later_and_warns() {
+fn earlier_until_skips_later_expectations() {
     let late = r#"eventually(that: ready("deployment/web", 2), from: "25s", note: "sonradan")"#;
-    let text = scenario(&format!("{HOLDS}, {late}"));
-    let place = with("earlier-end", "kisa.ron", &text);
-    let short = prova(&["run", "kisa.ron", "--until", "15s", "--json"], &place);
+    let text = scenario(&format!("{PASSING}, {late}"));
+    let dir = dir_with_file("earlier-end", "kisa.ron", &text);
+    let short = prova(&["run", "kisa.ron", "--until", "15s", "--json"], &dir);
     assert_eq!(code(&short), 0, "{}{}", out(&short), err(&short));
-    let told: Value = serde_json::from_str(out(&short).lines().last().unwrap()).unwrap();
-    assert_eq!(told["expectations"].as_array().map(Vec::len), Some(1), "{told}");
-    let whole = prova(&["run", "kisa.ron", "--json"], &place);
-    let told: Value = serde_json::from_str(out(&whole).lines().last().unwrap()).unwrap();
-    assert_eq!(told["expectations"].as_array().map(Vec::len), Some(2), "{told}");
+    let report: Value = serde_json::from_str(out(&short).lines().last().unwrap()).unwrap();
+    assert_eq!(report["expectations"].as_array().map(Vec::len), Some(1), "{report}");
+    let full = prova(&["run", "kisa.ron", "--json"], &dir);
+    let report: Value = serde_json::from_str(out(&full).lines().last().unwrap()).unwrap();
+    assert_eq!(report["expectations"].as_array().map(Vec::len), Some(2), "{report}");
 }
 
 #[test]
-fn file_trouble_ends_with_6_and_offers_a_neighbour() {
-    let place = with("files", "senaryo.ron", &scenario(HOLDS));
-    let output = prova(&["run", "senryo.ron"], &place);
+fn file_error_exits_with_6_and_suggests_a_similar_name() {
+    let dir = dir_with_file("files", "senaryo.ron", &scenario(PASSING));
+    let output = prova(&["run", "senryo.ron"], &dir);
     assert_eq!(code(&output), 6);
     assert!(err(&output).contains("senaryo.ron"), "{}", err(&output));
-    assert_eq!(code(&prova(&["run", "senaryo.ron", "--trace", "no/such/folder"], &place)), 6);
-    assert_eq!(code(&prova(&["replay", "nothing.jsonl"], &place)), 6);
-    assert_eq!(code(&prova(&["replay", "senaryo.ron"], &place)), 6);
+    assert_eq!(code(&prova(&["run", "senaryo.ron", "--trace", "no/such/folder"], &dir)), 6);
+    assert_eq!(code(&prova(&["replay", "nothing.jsonl"], &dir)), 6);
+    assert_eq!(code(&prova(&["replay", "senaryo.ron"], &dir)), 6);
 }
 
 #[test]
 fn the_report_has_stable_keys() {
-    let place = with("json", "a.ron", &scenario(HOLDS));
-    let output = prova(&["run", "a.ron", "--json"], &place);
+    let dir = dir_with_file("json", "a.ron", &scenario(PASSING));
+    let output = prova(&["run", "a.ron", "--json"], &dir);
     assert_eq!(code(&output), 0);
     let report: Value = serde_json::from_str(&out(&output)).unwrap();
     assert_eq!(report["schema"], "prova.report/1");
@@ -227,10 +227,10 @@ fn the_report_has_stable_keys() {
 }
 
 #[test]
-fn a_manifest_from_stdin_is_rehearsed_on_a_default_cluster() {
-    let place = folder("stdin");
+fn manifest_from_stdin_runs_on_a_default_cluster() {
+    let dir = folder("stdin");
     let mut command = crate::program::command();
-    command.args(["run", "-", "--nodes", "1", "--until", "30s", "-q"]).current_dir(&place);
+    command.args(["run", "-", "--nodes", "1", "--until", "30s", "-q"]).current_dir(&dir);
     let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     child.stdin.take().unwrap().write_all(MANIFEST.as_bytes()).unwrap();
     let output = child.wait_with_output().unwrap();
@@ -239,22 +239,22 @@ fn a_manifest_from_stdin_is_rehearsed_on_a_default_cluster() {
 }
 
 #[test]
-fn other_peoples_manifests_are_taken_as_they_come() {
-    let place = with(
+fn third_party_manifests_run_unmodified() {
+    let dir = dir_with_file(
         "taken",
         "shop.yaml",
         &format!("{MANIFEST}---\n{MANIFEST}").replace("name: web}", "name: web, namespace: shop}"),
     );
-    std::fs::write(place.join("notes.yaml"), "# only a comment\n").unwrap();
-    let run = |words: &[&str]| {
-        let words = [&["run", "--lang", "en", "--until", "30s", "--nodes", "2"], words].concat();
-        prova(&words, &place)
+    std::fs::write(dir.join("notes.yaml"), "# only a comment\n").unwrap();
+    let run = |args: &[&str]| {
+        let args = [&["run", "--lang", "en", "--until", "30s", "--nodes", "2"], args].concat();
+        prova(&args, &dir)
     };
     let missing = run(&["."]);
     assert_eq!(code(&missing), 1, "{}", out(&missing));
-    let made = run(&[".", "--create-namespace"]);
-    assert_eq!(code(&made), 0, "{}{}", out(&made), err(&made));
-    assert!(out(&made).contains("--create-namespace"), "the command that plays it again");
+    let created = run(&[".", "--create-namespace"]);
+    assert_eq!(code(&created), 0, "{}{}", out(&created), err(&created));
+    assert!(out(&created).contains("--create-namespace"), "the command that plays it again");
 
     let address = run(&["https://example.com/shop.yaml"]);
     assert_eq!(code(&address), 6);
@@ -263,26 +263,26 @@ fn other_peoples_manifests_are_taken_as_they_come() {
 
 #[cfg(unix)]
 #[test]
-fn a_kustomize_folder_is_put_together_by_an_installed_program() {
+fn kustomize_directory_is_built_by_the_installed_kubectl() {
     use std::os::unix::fs::PermissionsExt as _;
-    let place = with(
+    let dir = dir_with_file(
         "kustomize",
         "kubectl",
         &format!(
             "#!/bin/sh\n[ \"$*\" = 'kustomize -- shop' ] || exit 9\ncat <<'END'\n{MANIFEST}END\n"
         ),
     );
-    let program = place.join("kubectl");
+    let program = dir.join("kubectl");
     std::fs::set_permissions(&program, std::fs::Permissions::from_mode(0o755)).unwrap();
     let run = |path: &str, folder: &str| {
         let mut command = crate::program::command();
-        command.args(["run", "--lang", "en", "--until", "30s", "-k", folder]).current_dir(&place);
+        command.args(["run", "--lang", "en", "--until", "30s", "-k", folder]).current_dir(&dir);
         command.env("PATH", path).stdin(Stdio::null()).output().unwrap()
     };
-    let path = format!("{}:/bin:/usr/bin", place.display());
-    let played = run(&path, "shop");
-    assert_eq!(code(&played), 0, "{}{}", out(&played), err(&played));
-    assert!(out(&played).contains("prova run -k shop"));
+    let path = format!("{}:/bin:/usr/bin", dir.display());
+    let output = run(&path, "shop");
+    assert_eq!(code(&output), 0, "{}{}", out(&output), err(&output));
+    assert!(out(&output).contains("prova run -k shop"));
     assert_eq!(code(&run(&path, "elsewhere")), 6);
     let alone = run("/nowhere", "shop");
     assert_eq!(code(&alone), 6);
@@ -290,7 +290,7 @@ fn a_kustomize_folder_is_put_together_by_an_installed_program() {
 }
 
 #[test]
-fn what_is_not_simulated_makes_an_expectation_open() {
+fn unsimulated_feature_makes_an_expectation_inconclusive() {
     let policy = r#"
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -302,30 +302,30 @@ spec: {podSelector: {}}
         "      volumes: [{name: v, hostPath: {path: /data, type: Directory}}]\n      containers:",
     );
     let text = |more: &str| {
-        scenario(&format!("{BREAKS}, eventually(that: leader(etcd))"))
+        scenario(&format!("{FAILING}, eventually(that: leader(etcd))"))
             .replace("apply: [", &format!("apply: [inline(r#\"{more}\"#), "))
     };
-    let place = with("open", "policy.ron", &text(policy));
-    std::fs::write(place.join("enclosed.ron"), text(&enclosed)).unwrap();
-    assert_eq!(code(&prova(&["run", "policy.ron"], &place)), 1, "no request asks the policy");
-    let open = prova(&["run", "enclosed.ron", "--lang", "en"], &place);
+    let dir = dir_with_file("open", "policy.ron", &text(policy));
+    std::fs::write(dir.join("enclosed.ron"), text(&enclosed)).unwrap();
+    assert_eq!(code(&prova(&["run", "policy.ron"], &dir)), 1, "no request asks the policy");
+    let open = prova(&["run", "enclosed.ron", "--lang", "en"], &dir);
     assert_eq!(code(&open), 7, "{}", out(&open));
     assert!(out(&open).contains("Deployment/default/enclosed"), "{}", out(&open));
 }
 
 #[test]
-fn a_trace_replays_without_its_files_and_a_changed_one_ends_with_4() {
-    let place = with("replay", "a.ron", &scenario(HOLDS));
+fn trace_replays_without_its_files_and_exits_with_4_if_modified() {
+    let dir = dir_with_file("replay", "a.ron", &scenario(PASSING));
     assert_eq!(
-        code(&prova(&["run", "a.ron", "-q", "--trace", "t.jsonl", "--record", "r.jsonl"], &place)),
+        code(&prova(&["run", "a.ron", "-q", "--trace", "t.jsonl", "--record", "r.jsonl"], &dir)),
         0
     );
-    std::fs::remove_file(place.join("a.ron")).unwrap();
+    std::fs::remove_file(dir.join("a.ron")).unwrap();
     for file in ["t.jsonl", "r.jsonl"] {
-        let output = prova(&["replay", file], &place);
+        let output = prova(&["replay", file], &dir);
         assert_eq!(code(&output), 0, "{file}: {}{}", out(&output), err(&output));
     }
-    let trace = std::fs::read_to_string(place.join("t.jsonl")).unwrap();
+    let trace = std::fs::read_to_string(dir.join("t.jsonl")).unwrap();
     for line in trace.lines() {
         let value: Value = serde_json::from_str(line).unwrap();
         assert!(
@@ -334,30 +334,30 @@ fn a_trace_replays_without_its_files_and_a_changed_one_ends_with_4() {
                 || value["prova"] == "recording"
         );
     }
-    // Another seed in the header is another run: the very first digest tells.
+    // A different seed in the header changes the run, so the first digest already differs.
     let changed = trace.replacen("\"seed\":1", "\"seed\":2", 1);
-    std::fs::write(place.join("u.jsonl"), changed).unwrap();
-    let output = prova(&["oynat", "u.jsonl"], &place);
+    std::fs::write(dir.join("u.jsonl"), changed).unwrap();
+    let output = prova(&["oynat", "u.jsonl"], &dir);
     assert_eq!(code(&output), 4);
     assert!(out(&output).contains("10,000 s anında farklı"), "{}", out(&output));
     let json: Value =
-        serde_json::from_str(&out(&prova(&["replay", "u.jsonl", "--json"], &place))).unwrap();
+        serde_json::from_str(&out(&prova(&["replay", "u.jsonl", "--json"], &dir))).unwrap();
     assert_eq!(json["same"], false);
     assert_eq!(json["difference"]["after_ns"], 0);
 }
 
 #[test]
 fn a_sweep_is_the_same_for_any_number_of_threads() {
-    let place = with("sweep", "a.ron", &scenario(HOLDS));
-    let words =
+    let dir = dir_with_file("sweep", "a.ron", &scenario(PASSING));
+    let args =
         ["sweep", "a.ron", "--seeds", "1..4", "--measure", "pods-created", "--json", "--threads"];
-    let of = |threads: &'static str| {
-        let output = prova(&[&words[..], &[threads]].concat(), &place);
+    let sweep = |threads: &'static str| {
+        let output = prova(&[&args[..], &[threads]].concat(), &dir);
         assert_eq!(code(&output), 0, "{}", err(&output));
         out(&output)
     };
-    assert_eq!(of("1"), of("3"));
-    let value: Value = serde_json::from_str(&of("2")).unwrap();
+    assert_eq!(sweep("1"), sweep("3"));
+    let value: Value = serde_json::from_str(&sweep("2")).unwrap();
     assert_eq!(value["measure"], "pods-created");
     assert_eq!(value["unit"], "1");
     assert_eq!(value["n"], 4);
@@ -366,37 +366,37 @@ fn a_sweep_is_the_same_for_any_number_of_threads() {
         assert!(value["quantiles"][key].is_number(), "{key}");
     }
     let csv =
-        prova(&["tara", "a.ron", "--seeds", "1..2", "--measure", "pods-created", "--csv"], &place);
+        prova(&["tara", "a.ron", "--seeds", "1..2", "--measure", "pods-created", "--csv"], &dir);
     assert_eq!(out(&csv).lines().count(), 3);
-    let broken = with("sweep-broken", "a.ron", &scenario(BREAKS));
+    let broken = dir_with_file("sweep-broken", "a.ron", &scenario(FAILING));
     let output = prova(&["sweep", "a.ron", "--seeds", "1..2", "--measure", "elections"], &broken);
     assert_eq!(code(&output), 1);
     assert!(out(&output).contains("tohumlar: 1, 2"), "{}", out(&output));
 }
 
 #[test]
-fn explain_tells_a_state_its_causes_and_the_pages_of_codes() {
-    let place = with("explain", "a.ron", &scenario(HOLDS));
-    let output = prova(&["explain", "a.ron", "--at", "15s", "pod/web"], &place);
+fn explain_shows_state_causes_and_diagnostic_codes() {
+    let dir = dir_with_file("explain", "a.ron", &scenario(PASSING));
+    let output = prova(&["explain", "a.ron", "--at", "15s", "pod/web"], &dir);
     assert_eq!(code(&output), 0, "{}", err(&output));
     for part in ["pod/web-", "Running", "Neden?", "çünkü", "kubectl apply"] {
         assert!(out(&output).contains(part), "{part}\n{}", out(&output));
     }
-    let missing = prova(&["explain", "a.ron", "pod/wob"], &place);
+    let missing = prova(&["explain", "a.ron", "pod/wob"], &dir);
     assert_eq!(code(&missing), 2);
     assert!(err(&missing).contains("pod/web-"), "{}", err(&missing));
-    let page = prova(&["acikla", "P0201"], &place);
+    let page = prova(&["acikla", "P0201"], &dir);
     assert_eq!(code(&page), 0);
     assert!(out(&page).starts_with("P0201"));
-    let json = prova(&["explain", "a.ron", "deployment/web", "--json"], &place);
+    let json = prova(&["explain", "a.ron", "deployment/web", "--json"], &dir);
     let value: Value = serde_json::from_str(&out(&json)).unwrap();
     assert_eq!(value["schema"], "prova.explain/1");
 }
 
-/// The same machine, customers and loss of power; `who` looks after the containers.
-fn power_is_lost(who: &str) -> String {
+/// A power loss on one machine with traffic. `deployment` defines how the containers are managed.
+fn power_loss_scenario(deployment: &str) -> String {
     format!(
-        r##"(title: "elektrik", until: "8m", cluster: (nodes: [(name: "n1")]), {who},
+        r##"(title: "elektrik", until: "8m", cluster: (nodes: [(name: "n1")]), {deployment},
             traffic: [(name: "m", service: "web", rate: constant(1), start: "90s")],
             steps: [
                 (at: "2m", do: crash(node("n1"))), (at: "3m", do: recover(node("n1"))),
@@ -405,40 +405,40 @@ fn power_is_lost(who: &str) -> String {
 }
 
 #[test]
-fn a_shop_without_kubernetes_stands_beside_the_same_shop_with_it() {
+fn compare_shows_more_downtime_without_kubernetes() {
     let service = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n\
                    spec: {selector: {app: web}, ports: [{port: 80}]}";
     let by_hand = r#"before_kubernetes: (containers: [(name: "web", image: "nginx:1")],
         looks_every: "1m", task_takes: "30s")"#;
-    let place = with("compare", "elle.ron", &power_is_lost(by_hand));
+    let dir = dir_with_file("compare", "elle.ron", &power_loss_scenario(by_hand));
     let manifests = format!("{MANIFEST}\n---\n{service}\n").replace("replicas: 2", "replicas: 1");
     let manifests = format!("apply: [inline(r#\"{manifests}\"#)]");
-    with("compare", "kume.ron", &power_is_lost(&manifests));
-    let output = prova(&["compare", "elle.ron", "kume.ron", "--json"], &place);
+    dir_with_file("compare", "kume.ron", &power_loss_scenario(&manifests));
+    let output = prova(&["compare", "elle.ron", "kume.ron", "--json"], &dir);
     assert_eq!(code(&output), 0, "{}{}", out(&output), err(&output));
     let table: Value = serde_json::from_str(&out(&output)).unwrap();
     assert_eq!(table["differing"], serde_json::json!([]), "{table}");
-    let of = |run: usize, what: &str| table["runs"][run][what].as_u64().unwrap();
-    assert_eq!((of(0, "human_actions"), of(1, "human_actions")), (1, 0), "{table}");
-    // One minute without power; by hand, the look and the typing come on top.
-    assert!((55_000..75_000).contains(&of(1, "downtime_ms")), "{table}");
-    assert!(of(0, "downtime_ms") >= of(1, "downtime_ms") + 30_000, "{table}");
-    assert!(of(0, "requests_lost") > of(1, "requests_lost"), "{table}");
+    let metric = |run: usize, key: &str| table["runs"][run][key].as_u64().unwrap();
+    assert_eq!((metric(0, "human_actions"), metric(1, "human_actions")), (1, 0), "{table}");
+    // One minute without power; manual recovery adds detection and repair time.
+    assert!((55_000..75_000).contains(&metric(1, "downtime_ms")), "{table}");
+    assert!(metric(0, "downtime_ms") >= metric(1, "downtime_ms") + 30_000, "{table}");
+    assert!(metric(0, "requests_lost") > metric(1, "requests_lost"), "{table}");
 }
 
 #[test]
-fn a_shop_without_kubernetes_is_judged_by_its_machines_and_customers() {
+fn verdict_without_kubernetes_checks_machines_and_requests() {
     let by_hand = r#"before_kubernetes: (containers: [(name: "web", image: "nginx:1")],
         looks_every: "1m", task_takes: "30s")"#;
-    let place = with("by-hand", "elle.ron", &power_is_lost(by_hand));
+    let dir = dir_with_file("by-hand", "elle.ron", &power_loss_scenario(by_hand));
     let run = |more: &[&str]| {
-        let words: Vec<&str> =
+        let args: Vec<&str> =
             ["run", "elle.ron", "--lang", "en"].into_iter().chain(more.iter().copied()).collect();
-        prova(&words, &place)
+        prova(&args, &dir)
     };
-    let mended = run(&[]);
-    assert_eq!(code(&mended), 0, "{}{}", out(&mended), err(&mended));
-    assert!(!out(&mended).contains("etcd"), "{}", out(&mended));
+    let recovered = run(&[]);
+    assert_eq!(code(&recovered), 0, "{}{}", out(&recovered), err(&recovered));
+    assert!(!out(&recovered).contains("etcd"), "{}", out(&recovered));
     let dead = run(&["--until", "170s"]);
     assert_eq!(code(&dead), 1, "{}", out(&dead));
     for part in ["n1 is off, and 1 container", "web-n1", "m: 10 of the last 10 requests"] {
@@ -449,7 +449,7 @@ fn a_shop_without_kubernetes_is_judged_by_its_machines_and_customers() {
 }
 
 #[test]
-fn a_service_without_kubernetes_is_found_by_other_machines_whoever_calls_it_besides() {
+fn service_without_kubernetes_serves_direct_and_chained_requests() {
     let world = r#"(title: "iki kapı", until: "4m", cluster: (nodes: [(name: "n", count: 2)]),
         before_kubernetes: (containers: [
             (name: "web", image: "nginx:1", on: ["n1"]), (name: "api", image: "nginx:1", on: ["n2"]),
@@ -459,26 +459,26 @@ fn a_service_without_kubernetes_is_found_by_other_machines_whoever_calls_it_besi
             (name: "b", service: "api", rate: constant(1), start: "2m"),
         ],
         expect: [requests(lost_at_most: 0)])"#;
-    let place = with("two-doors", "kapi.ron", world);
-    let output = prova(&["run", "kapi.ron"], &place);
+    let dir = dir_with_file("two-doors", "kapi.ron", world);
+    let output = prova(&["run", "kapi.ron"], &dir);
     assert_eq!(code(&output), 0, "{}{}", out(&output), err(&output));
 }
 
 #[test]
-fn completions_know_the_commands() {
-    let place = folder("completions");
+fn completions_include_the_commands() {
+    let dir = folder("completions");
     for shell in ["bash", "zsh", "fish"] {
-        let output = prova(&["completions", shell], &place);
+        let output = prova(&["completions", shell], &dir);
         assert_eq!(code(&output), 0);
         assert!(out(&output).contains("sweep"), "{shell}");
     }
 }
 
 #[test]
-fn a_reader_that_goes_away_is_no_trouble() {
-    let place = folder("closed");
+fn closed_stdout_is_not_an_error() {
+    let dir = folder("closed");
     let mut command = crate::program::command();
-    command.args(["run", "first-pod", "-v"]).current_dir(&place);
+    command.args(["run", "first-pod", "-v"]).current_dir(&dir);
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     drop(child.stdout.take());
     let output = child.wait_with_output().unwrap();
@@ -487,19 +487,19 @@ fn a_reader_that_goes_away_is_no_trouble() {
 }
 
 #[test]
-fn a_built_in_scenario_is_copied_with_its_manifests_and_plays() {
-    let place = folder("copied");
-    let _ = std::fs::remove_dir_all(&place);
-    let place = folder("copied");
-    let copied = prova(&["new", "a/mine.ron", "--from", "rolling-update"], &place);
+fn built_in_scenario_is_copied_with_its_manifests() {
+    let dir = folder("copied");
+    let _ = std::fs::remove_dir_all(&dir);
+    let dir = folder("copied");
+    let copied = prova(&["new", "a/mine.ron", "--from", "rolling-update"], &dir);
     assert_eq!(code(&copied), 0, "{}", out(&copied));
-    let manifest = place.join("a/manifests/shop/frontend.yaml");
+    let manifest = dir.join("a/manifests/shop/frontend.yaml");
     assert!(out(&copied).contains("a/manifests/shop/frontend.yaml") && manifest.exists());
-    assert_eq!(code(&prova(&["check", "a/mine.ron"], &place)), 0);
-    // What is there stays, also where another scenario reads the same manifest.
+    assert_eq!(code(&prova(&["check", "a/mine.ron"], &dir)), 0);
+    // Existing files are kept, even if another scenario uses the same manifest.
     std::fs::write(&manifest, "own").unwrap();
-    assert_eq!(code(&prova(&["new", "a/mine.ron", "--from", "rolling-update"], &place)), 6);
-    assert_eq!(code(&prova(&["new", "a/next.ron", "--from", "node-failure"], &place)), 0);
+    assert_eq!(code(&prova(&["new", "a/mine.ron", "--from", "rolling-update"], &dir)), 6);
+    assert_eq!(code(&prova(&["new", "a/next.ron", "--from", "node-failure"], &dir)), 0);
     assert_eq!(std::fs::read_to_string(&manifest).unwrap(), "own");
-    assert_eq!(code(&prova(&["new", "b.ron", "--from", "node-failur"], &place)), 6);
+    assert_eq!(code(&prova(&["new", "b.ron", "--from", "node-failur"], &dir)), 6);
 }

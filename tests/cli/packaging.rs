@@ -11,7 +11,7 @@ fn root() -> PathBuf {
 }
 
 fn read(file: &Path) -> String {
-    std::fs::read_to_string(file).unwrap_or_else(|why| panic!("{}: {why}", file.display()))
+    std::fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
 }
 
 fn manifest(folder: &Path) -> Table {
@@ -24,16 +24,17 @@ fn publishable() -> Vec<(PathBuf, Value)> {
     let members = workspace["members"].as_array().unwrap().iter();
     // A path dependency is a member even where it is not listed.
     let dependencies = workspace["dependencies"].as_table().unwrap().values();
-    let paths = members.chain(dependencies.filter_map(|one| one.get("path")));
-    let mut folders: Vec<PathBuf> = paths.map(|it| root().join(it.as_str().unwrap())).collect();
+    let paths = members.chain(dependencies.filter_map(|dependency| dependency.get("path")));
+    let mut folders: Vec<PathBuf> = paths.map(|path| root().join(path.as_str().unwrap())).collect();
     folders.retain(|folder| !folder.ends_with("src/*"));
     let entries = std::fs::read_dir(root().join("src")).unwrap().map(|entry| entry.unwrap().path());
     folders.extend(entries.filter(|path| path.is_dir()));
     folders.push(root());
     folders.sort();
     folders.dedup();
-    let all = folders.into_iter().map(|it| (it.clone(), manifest(&it)["package"].clone()));
-    let found: Vec<_> = all.filter(|(_, it)| it.get("publish") != Some(&false.into())).collect();
+    let all = folders.into_iter().map(|path| (path.clone(), manifest(&path)["package"].clone()));
+    let found: Vec<_> =
+        all.filter(|(_, package)| package.get("publish") != Some(&false.into())).collect();
     assert!(found.len() > 1, "the workspace has lost its members");
     found
 }
@@ -46,23 +47,23 @@ fn rust_files(folder: &Path) -> Vec<PathBuf> {
         (true, false) => rust_files(&path),
         (false, _) => vec![path],
     });
-    files.filter(|file| file.extension().is_some_and(|it| it == "rs")).collect()
+    files.filter(|file| file.extension().is_some_and(|extension| extension == "rs")).collect()
 }
 
 /// A profile as cargo sees it: with all that it inherits, overrides of packages included.
 fn profile(profiles: &Value, name: &str) -> Table {
-    fn merge(base: &mut Table, own: &Table) {
-        for (key, value) in own {
+    fn merge(base: &mut Table, overrides: &Table) {
+        for (key, value) in overrides {
             match (base.get_mut(key), value) {
-                (Some(Value::Table(inner)), Value::Table(own)) => merge(inner, own),
+                (Some(Value::Table(inner)), Value::Table(overrides)) => merge(inner, overrides),
                 _ => drop(base.insert(key.clone(), value.clone())),
             }
         }
     }
-    let own = profiles[name].as_table().unwrap();
-    let parent = own.get("inherits").and_then(Value::as_str);
+    let overrides = profiles[name].as_table().unwrap();
+    let parent = overrides.get("inherits").and_then(Value::as_str);
     let mut all = parent.map_or_else(Table::new, |parent| profile(profiles, parent));
-    merge(&mut all, own);
+    merge(&mut all, overrides);
     all
 }
 
@@ -78,7 +79,7 @@ fn every_publishable_package_has_the_licences_and_its_metadata() {
             assert!(read(&copy) == read(&root().join(licence)), "{licence} differs: {remedy}");
         }
         for key in ["version", "edition", "rust-version", "license"] {
-            let is_inherited = package.get(key).and_then(|it| it.get("workspace")).is_some();
+            let is_inherited = package.get(key).and_then(|value| value.get("workspace")).is_some();
             assert!(is_inherited, "{name} lacks `{key}.workspace = true`");
         }
         assert!(package.get("description").is_some(), "{name} lacks a description");
@@ -95,20 +96,25 @@ fn a_package_embeds_only_its_own_files() {
             let text = read(&file);
             let macros = ["include_str!(", "include_bytes!(", "include_dir!("];
             let calls = macros.iter().flat_map(|name| text.split(name).skip(1));
-            for name in calls.filter_map(|it| it.trim_start().strip_prefix('"')?.split('"').next())
+            for name in
+                calls.filter_map(|call| call.trim_start().strip_prefix('"')?.split('"').next())
             {
                 let embedded = match name.strip_prefix("$CARGO_MANIFEST_DIR") {
                     Some(rest) => folder.join(rest.trim_start_matches('/')),
                     None => file.with_file_name(name),
                 };
                 let embedded = embedded.canonicalize().unwrap();
-                let owner = embedded.ancestors().find(|it| it.join("Cargo.toml").exists());
+                let owner = embedded.ancestors().find(|path| path.join("Cargo.toml").exists());
                 assert_eq!(owner, Some(folder.as_path()), "{} embeds {name}", file.display());
-                let listed = |it: &Value| {
-                    embedded.starts_with(folder.join(it.as_str().unwrap().trim_start_matches('/')))
+                let listed = |path: &Value| {
+                    embedded
+                        .starts_with(folder.join(path.as_str().unwrap().trim_start_matches('/')))
                 };
                 let include = package.get("include").and_then(Value::as_array);
-                assert!(include.is_none_or(|it| it.iter().any(listed)), "`include` lacks {name}");
+                assert!(
+                    include.is_none_or(|patterns| patterns.iter().any(listed)),
+                    "`include` lacks {name}"
+                );
                 count += 1;
             }
         }
@@ -123,24 +129,27 @@ fn the_release_profile_names_the_level_of_every_package() {
     let release = profile(&manifest(&root())["profile"], "release");
     for (_, package) in publishable() {
         let name = package["name"].as_str().unwrap();
-        let level = release["package"].get(name).and_then(|it| it.get("opt-level"));
+        let level = release["package"].get(name).and_then(|table| table.get("opt-level"));
         assert!(level.is_some(), "[profile.release.package.{name}] lacks `opt-level`");
     }
 }
 
 #[test]
 fn archives_and_benchmarks_leave_no_package_below_full_optimisation() {
-    let wanted: Table = "opt-level = 3\ncodegen-units = 1\nlto = 'fat'\ndebug = false\n\
+    let expected: Table = "opt-level = 3\ncodegen-units = 1\nlto = 'fat'\ndebug = false\n\
         debug-assertions = false\noverflow-checks = false\nincremental = false"
         .parse()
         .unwrap();
     for name in ["dist", "bench"] {
         let profile = profile(&manifest(&root())["profile"], name);
-        for (key, value) in &wanted {
+        for (key, value) in &expected {
             assert_eq!(profile.get(key), Some(value), "`{key}` of {name}");
-            for (package, own) in profile["package"].as_table().unwrap() {
+            for (package, overrides) in profile["package"].as_table().unwrap() {
                 let remedy = format!("set `{package}.{key} = {value}` in [profile.dist.package]");
-                assert!(own.get(key).is_none_or(|own| own == value), "{name}: {remedy}");
+                assert!(
+                    overrides.get(key).is_none_or(|actual| actual == value),
+                    "{name}: {remedy}"
+                );
             }
         }
     }

@@ -2,57 +2,60 @@
 
 use serde_json::Value;
 
-use crate::{code, err, folder, out, prova, with};
+use crate::{code, dir_with_file, err, folder, out, prova};
 
-fn json(line: &str, place: &std::path::PathBuf) -> (i32, Value) {
-    let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), place);
-    let said = format!("{}{}", out(&output), err(&output));
-    (code(&output), serde_json::from_str(&out(&output)).expect(&said))
+fn json(line: &str, dir: &std::path::PathBuf) -> (i32, Value) {
+    let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), dir);
+    let printed = format!("{}{}", out(&output), err(&output));
+    (code(&output), serde_json::from_str(&out(&output)).expect(&printed))
 }
 
-fn empty(name: &str) -> std::path::PathBuf {
+fn empty_dir(name: &str) -> std::path::PathBuf {
     let _ = std::fs::remove_dir_all(folder(name));
     folder(name)
 }
 
 #[test]
-fn a_few_storms_are_clean_and_the_same_on_any_threads_and_in_shards() {
-    let place = empty("storm-clean");
+fn storm_results_are_independent_of_threads_and_shards() {
+    let dir = empty_dir("storm-clean");
     let run = |more: &str| {
         let line = format!("storm cluster --seed 3 --runs 3 --time 30s {more}");
-        let output = prova(&line.split(' ').collect::<Vec<_>>(), &place);
+        let output = prova(&line.split(' ').collect::<Vec<_>>(), &dir);
         assert_eq!(code(&output), 0, "{line}: {}{}", out(&output), err(&output));
         out(&output)
     };
     let whole = run("--threads 3");
     assert!(whole.contains("koşu: 3") && whole.contains("Erişilemeyenler"), "{whole}");
     run("--threads 1 --shard 1/2 --out parts");
-    assert_eq!(code(&prova(&["storm", "--merge", "parts"], &place)), 6, "a shard is missing");
+    assert_eq!(code(&prova(&["storm", "--merge", "parts"], &dir)), 6, "a shard is missing");
     run("--threads 1 --shard 2/2 --out parts");
-    assert_eq!(out(&prova(&["storm", "--merge", "parts"], &place)), whole);
-    let (_, report) = json("storm --merge parts", &place);
+    assert_eq!(out(&prova(&["storm", "--merge", "parts"], &dir)), whole);
+    let (_, report) = json("storm --merge parts", &dir);
     assert_eq!((&report["runs"], &report["violation"]), (&3.into(), &Value::Null));
     let situations = report["situations"].as_array().unwrap();
-    assert!(situations.iter().any(|own| own["runs"] != 0) && report["faults"] != 0, "{report}");
+    assert!(
+        situations.iter().any(|situation| situation["runs"] != 0) && report["faults"] != 0,
+        "{report}"
+    );
 }
 
 #[test]
 fn a_bug_is_found_shrunk_and_written_as_a_scenario_that_breaks_the_same_property() {
-    let place = empty("storm-bug");
-    let (exit, report) = json("storm cluster --bug no-leader-election --out found", &place);
+    let dir = empty_dir("storm-bug");
+    let (exit, report) = json("storm cluster --bug no-leader-election --out found", &dir);
     let found = &report["violation"];
     assert_eq!((exit, found["property"].as_str()), (1, Some("no-surplus-pods")), "{report}");
     assert_eq!(found["seed"], report["runs"], "it stops at the first violation");
     assert!(found["drawn_faults"] != 0 && found["faults"] == 0, "{report}");
     let file = found["scenario"].as_str().unwrap();
-    let again = prova(&["run", file, "--plain"], &place);
+    let again = prova(&["run", file, "--plain"], &dir);
     assert_eq!(code(&again), 1, "{}", err(&again));
     assert!(out(&again).contains(found["seen"].as_str().unwrap()), "{}", out(&again));
     assert_eq!(found["dashboard"], format!("prova dashboard {file} --at ihlal"));
-    let frame = out(&prova(&["frame", file, "--at", "ihlal"], &place));
+    let frame = out(&prova(&["frame", file, "--at", "ihlal"], &dir));
     assert!(frame.contains("no-surplus-pods bozuldu"), "{frame}");
-    let mended = ["run", file, "--set", "kube-controller-manager.leader-elect=true"];
-    assert_eq!(code(&prova(&mended, &place)), 0);
+    let fixed = ["run", file, "--set", "kube-controller-manager.leader-elect=true"];
+    assert_eq!(code(&prova(&fixed, &dir)), 0);
 }
 
 #[test]
@@ -60,14 +63,14 @@ fn seeds_with_rare_races_are_clean() {
     // A client's watch during a failover of etcd; a torn vote; a grant and deletions in one event.
     for seed in [11_855, 11_283, 21_323] {
         let line = format!("storm cluster --seed {seed} --runs 1");
-        let (exit, report) = json(&line, &empty("storm-found-before"));
+        let (exit, report) = json(&line, &empty_dir("storm-found-before"));
         assert_eq!(exit, 0, "{report}");
     }
 }
 
 #[test]
-fn a_storm_refuses_what_it_cannot_play() {
-    let place = folder("storm-usage");
+fn storm_rejects_invalid_arguments() {
+    let dir = folder("storm-usage");
     for (line, part) in [
         ("storm hail", "cluster"),
         ("storm cluster --runs 0", "--runs"),
@@ -75,7 +78,7 @@ fn a_storm_refuses_what_it_cannot_play() {
         ("storm cluster --time soon", "--time 60s"),
         ("storm cluster --time 9h", "30m"),
     ] {
-        let output = prova(&line.split(' ').collect::<Vec<_>>(), &place);
+        let output = prova(&line.split(' ').collect::<Vec<_>>(), &dir);
         assert!(code(&output) == 2 && err(&output).contains(part), "{line}: {}", err(&output));
     }
 }
@@ -114,26 +117,26 @@ spec: {minAvailable: 2, selector: {matchLabels: {app: web}}}
 {apiVersion: v1, kind: ConfigMap, metadata: {name: keep, finalizers: [example.com/hold]}}
 "#;
 
-/// Plays steps, one a second from 20 s on. Gives the exit code and what was printed.
-fn judged(name: &str, grace: &str, steps: &[&str]) -> (i32, String) {
+/// Runs one step per second, starting at 20 s. Returns the exit code and output.
+fn check_guarantee(name: &str, grace: &str, steps: &[&str]) -> (i32, String) {
     let from = if name.ends_with("converged") { "35s" } else { "0s" };
-    let step = |(at, words): (u32, &&str)| format!("(at: \"{at}s\", do: {words}),");
+    let step = |(at, action): (u32, &&str)| format!("(at: \"{at}s\", do: {action}),");
     let steps: String = (20..).zip(steps).map(step).collect();
     let text = format!(
         r##"(title: "t", until: "40s", cluster: (nodes: [(name: "n", count: 2)], addons: []),
             apply: [inline(r#"{}"#)], steps: [{steps}], expect: [guarantee("{name}", from: "{from}")])"##,
         WORKLOADS.replace("GRACE", grace)
     );
-    let output = prova(&["run", "a.ron", "--lang", "en"], &with(name, "a.ron", &text));
+    let output = prova(&["run", "a.ron", "--lang", "en"], &dir_with_file(name, "a.ron", &text));
     (code(&output), format!("{}{}", out(&output), err(&output)))
 }
 
-/// A guarantee holds with the `harmless` steps, and fails with the others, having `seen` this.
-fn tells_apart(name: &str, harmless: &[&str], harmful: &[&str], seen: &str) {
-    let (exit, said) = judged(name, "5", harmless);
-    assert_eq!(exit, 0, "{said}");
-    let (exit, said) = judged(name, "5", harmful);
-    assert!(exit == 1 && said.contains(seen), "{said}");
+/// Asserts that a guarantee holds with the `harmless` steps and fails with `message` with the `harmful` ones.
+fn assert_detects(name: &str, harmless: &[&str], harmful: &[&str], message: &str) {
+    let (exit, printed) = check_guarantee(name, "5", harmless);
+    assert_eq!(exit, 0, "{printed}");
+    let (exit, printed) = check_guarantee(name, "5", harmful);
+    assert!(exit == 1 && printed.contains(message), "{printed}");
 }
 
 fn patch_status(path: &str, status: &str) -> String {
@@ -145,57 +148,57 @@ fn patch_status(path: &str, status: &str) -> String {
 fn a_node_that_can_allocate_less_than_its_pods_request_is_overcommitted() {
     let shrinks = patch_status("/api/v1/nodes/n1", r#"{"allocatable": {"cpu": "500m"}}"#);
     let too_many = r#"scale("deployment/web", 12)"#;
-    tells_apart("node-not-overcommitted", &[too_many], &[&shrinks], "> allocatable 500m");
+    assert_detects("node-not-overcommitted", &[too_many], &[&shrinks], "> allocatable 500m");
 }
 
 #[test]
 fn an_ordinal_may_run_twice_only_after_a_forced_deletion() {
     let cut = r#"partition([host_of("statefulset/db")], [control_plane(1)])"#;
-    let judged_after = |grace: &str, delete: &str| {
+    let check_after = |grace: &str, delete: &str| {
         // The cordons send the new pod to the node that the old one is not on.
         let steps = |node: &str| {
             let (first, then) = (format!("cordon({node:?})"), format!("uncordon({node:?})"));
-            judged("one-pod-per-ordinal", grace, &[cut, &first, delete, &then])
+            check_guarantee("one-pod-per-ordinal", grace, &[cut, &first, delete, &then])
         };
         let both = [steps("n1"), steps("n2")];
         both.into_iter().max().unwrap()
     };
-    let (exit, said) = judged_after("5", r#"delete("pod/db-0", grace: "0s")"#);
-    assert_eq!(exit, 0, "{said}");
+    let (exit, printed) = check_after("5", r#"delete("pod/db-0", grace: "0s")"#);
+    assert_eq!(exit, 0, "{printed}");
     // Source: kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod calls it unsafe.
-    let (exit, said) = judged_after("0", r#"delete("pod/db-0")"#);
-    assert!(exit == 1 && said.contains("pod/db-0: Running @n1, @n2"), "{said}");
+    let (exit, printed) = check_after("0", r#"delete("pod/db-0")"#);
+    assert!(exit == 1 && printed.contains("pod/db-0: Running @n1, @n2"), "{printed}");
 }
 
 #[test]
 fn an_eviction_that_a_false_status_allows_breaks_the_budget() {
     let budget = "/apis/policy/v1/namespaces/default/poddisruptionbudgets/web";
-    let lie = patch_status(budget, r#"{"disruptionsAllowed": 1}"#);
+    let false_status = patch_status(budget, r#"{"disruptionsAllowed": 1}"#);
     let harmless = [r#"scale("deployment/web", 3)"#, r#"drain("n1")"#];
-    let harmful = ["crash(controller_manager(1))", &lie, r#"drain("n1")"#];
-    tells_apart("budgets-honored", &harmless, &harmful, "healthy 1 < 2");
+    let harmful = ["crash(controller_manager(1))", &false_status, r#"drain("n1")"#];
+    assert_detects("budgets-honored", &harmless, &harmful, "healthy 1 < 2");
 }
 
 #[test]
-fn an_object_that_is_deleted_behind_the_api_server_breaks_its_finalizer() {
+fn deleting_directly_from_etcd_violates_the_finalizer_guarantee() {
     let delete = r#"delete("configmap/keep")"#;
     let release = r##"kubectl(r#"patch configmap keep -p '{"metadata":{"finalizers":null}}'"#)"##;
     let bypass = r#"etcdctl("del /registry/configmaps/default/keep")"#;
-    tells_apart("finalizers-honored", &[delete, release], &[delete, bypass], "configmap/keep");
+    assert_detects("finalizers-honored", &[delete, release], &[delete, bypass], "configmap/keep");
 }
 
 #[test]
 fn replicas_do_not_converge_without_a_controller_or_on_a_dead_node() {
     let (name, scale) = ("replicas-converged", r#"scale("deployment/web", 3)"#);
-    tells_apart(name, &[scale], &["crash(controller_manager(1))", scale], "pods 2, replicas 3");
-    let (exit, said) = judged(name, "5", &[r#"crash(node("n1"))"#]);
-    assert!(exit == 1 && said.contains("Ready=True, containers 0 @n1"), "{said}");
+    assert_detects(name, &[scale], &["crash(controller_manager(1))", scale], "pods 2, replicas 3");
+    let (exit, printed) = check_guarantee(name, "5", &[r#"crash(node("n1"))"#]);
+    assert!(exit == 1 && printed.contains("Ready=True, containers 0 @n1"), "{printed}");
 }
 
 #[test]
 fn endpoints_do_not_converge_on_a_node_without_its_proxy() {
     let scale = r#"scale("deployment/web", 3)"#;
-    tells_apart(
+    assert_detects(
         "endpoints-converged",
         &[scale],
         &[r#"pause(proxy("n2"))"#, scale],
@@ -204,17 +207,20 @@ fn endpoints_do_not_converge_on_a_node_without_its_proxy() {
 }
 
 #[test]
-fn a_misspelt_guarantee_finds_its_name() {
-    let (exit, said) = judged("budgets-honoured", "5", &[]);
-    assert!(exit == 3 && said.contains("P0435") && said.contains("budgets-honored"), "{said}");
+fn misspelled_guarantee_gets_a_suggestion() {
+    let (exit, printed) = check_guarantee("budgets-honoured", "5", &[]);
+    assert!(
+        exit == 3 && printed.contains("P0435") && printed.contains("budgets-honored"),
+        "{printed}"
+    );
 }
 
-/// Each is a fault of the engine that storms met, shrunk.
+/// Each sample is a shrunk scenario for an engine bug that a storm found.
 #[test]
-fn what_storms_have_found_stays_fixed() {
+fn storm_regression_scenarios_pass() {
     let samples = std::path::PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/samples/storms");
     let files: Vec<_> =
-        std::fs::read_dir(samples).unwrap().map(|own| own.unwrap().path()).collect();
+        std::fs::read_dir(samples).unwrap().map(|entry| entry.unwrap().path()).collect();
     assert!(!files.is_empty());
     for file in files {
         let output = prova(&["run", file.to_str().unwrap(), "-q"], &folder("storm-fixed"));

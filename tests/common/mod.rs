@@ -1,4 +1,4 @@
-//! What the tests over whole scenarios share: finding and loading them.
+//! Shared helpers that find and load scenarios.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -6,10 +6,9 @@ use std::sync::Arc;
 use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, Plan, load};
 
-/// Files of the repository.
-pub(crate) struct Files;
+pub(crate) struct RepositoryFiles;
 
-impl Sources for Files {
+impl Sources for RepositoryFiles {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         let other = |error: std::io::Error| {
             let missing = error.kind() == std::io::ErrorKind::NotFound;
@@ -23,23 +22,24 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// The names of all scenarios that run as tests, without folder and ending, sorted.
+/// The sorted file stems of all scenarios that run as tests.
 ///
 /// Those under `scenarios/scale` are too large for a test; the manual names their command.
 pub(crate) fn scenario_names() -> Vec<String> {
     let folder = std::fs::read_dir(root().join("scenarios")).expect("the folder of scenarios");
     let paths = folder.map(|entry| entry.expect("a readable folder").path());
-    let is_scenario = |path: &PathBuf| path.extension().is_some_and(|ending| ending == "ron");
+    let is_scenario = |path: &PathBuf| path.extension().is_some_and(|extension| extension == "ron");
     let stem = |path: PathBuf| path.file_stem().map(|stem| stem.to_string_lossy().into_owned());
     let mut names: Vec<String> = paths.filter(is_scenario).filter_map(stem).collect();
     names.sort();
     names
 }
 
-/// The plan of a scenario; a scenario of ours has no errors.
+/// Loads a built-in scenario. Panics if it has errors.
 pub(crate) fn plan(name: &str) -> Arc<Plan> {
     let file = format!("scenarios/{name}.ron");
-    let loaded = load(&[&file], &Overrides::default(), &Files);
-    let found: Vec<String> = loaded.diagnostics.iter().map(|one| format!("{one:?}")).collect();
+    let loaded = load(&[&file], &Overrides::default(), &RepositoryFiles);
+    let found: Vec<String> =
+        loaded.diagnostics.iter().map(|diagnostic| format!("{diagnostic:?}")).collect();
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{file}: {}", found.join("\n"))))
 }

@@ -4,19 +4,19 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// The program, with a data folder that is empty.
+/// A `prova` command with an empty data directory.
 pub(crate) fn command() -> Command {
     isolated(env!("CARGO_BIN_EXE_prova"))
 }
 
-/// The same for anything that starts the program in turn.
+/// A command with an empty data directory, for programs that start `prova`.
 pub(crate) fn isolated(program: &str) -> Command {
     let mut command = Command::new(program);
     command.env("XDG_DATA_HOME", empty_folder());
     command
 }
 
-/// A path that nothing has, and that no other call returns.
+/// A unique path that does not exist yet.
 pub(crate) fn empty_folder() -> PathBuf {
     static NEXT: AtomicU64 = AtomicU64::new(0);
     let name = format!("{}-{}", std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed));

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use crate::folder::{Folder, Output, words};
+use crate::folder::{CommandOutput, TestDir, split_args};
 use crate::side_by_side;
 
 const COMMANDS: &str = include_str!("0.1.0/commands.txt");
@@ -29,8 +29,8 @@ fn fields(text: &str) -> Vec<(String, Value)> {
     }
     let mut found = Vec::new();
     for line in text.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok()) {
-        for one in line.as_array().map_or(std::slice::from_ref(&line), Vec::as_slice) {
-            add(one["what"].as_str().unwrap_or_default().to_owned(), one, &mut found);
+        for record in line.as_array().map_or(std::slice::from_ref(&line), Vec::as_slice) {
+            add(record["what"].as_str().unwrap_or_default().to_owned(), record, &mut found);
         }
     }
     found
@@ -48,38 +48,38 @@ fn has_type(value: &Value, name: &str) -> bool {
     }
 }
 
-/// Those of the wanted fields that the text lacks.
-fn missing(text: &str, wanted: &[&str]) -> Vec<String> {
+fn missing_fields(text: &str, expected: &[&str]) -> Vec<String> {
     let found = fields(text);
     let is_there = |field: &str| {
         let (path, rest) = field.split_at(field.find([':', '=']).unwrap());
-        let mut values = found.iter().filter(|(own, _)| own == path).map(|(_, value)| value);
+        let mut values = found.iter().filter(|(key, _)| key == path).map(|(_, value)| value);
         match rest.strip_prefix('=') {
             Some(json) => values.any(|value| *value == json.parse::<Value>().unwrap()),
             None => values.any(|value| has_type(value, &rest[1..])),
         }
     };
-    let lacking = wanted.iter().filter(|field| !is_there(field));
-    lacking.map(|field| format!("no field {field}")).collect()
+    let absent = expected.iter().filter(|field| !is_there(field));
+    absent.map(|field| format!("no field {field}")).collect()
 }
 
-/// Carries out the lines of one group; gives what differs from 0.1.0.
-fn differences(group: &str, folder: &Folder, aliases: &Aliases) -> Vec<String> {
-    let (mut command, mut output, mut all) = (String::new(), Output::default(), Vec::new());
+/// Executes one group of lines and returns the differences from 0.1.0.
+fn differences(group: &str, folder: &TestDir, aliases: &Aliases) -> Vec<String> {
+    let (mut command, mut output, mut all) = (String::new(), CommandOutput::default(), Vec::new());
     for line in group.lines().filter(|line| !line.starts_with('#')) {
-        let wrong = match words(line).as_slice() {
+        let mismatches = match split_args(line).as_slice() {
             [code, "prova", rest @ ..] => {
                 let typed = rest.iter().map(|word| aliases.get(*word).copied().unwrap_or(word));
                 let typed: Vec<&str> = typed.collect();
                 (command, output) = (typed.join(" "), folder.run_with(&typed, ""));
                 let differs = output.code.to_string() != *code;
-                let told = || format!("exit code {}, not {code}: {}", output.code, output.stderr);
-                differs.then(told).into_iter().collect()
+                let message =
+                    || format!("exit code {}, not {code}: {}", output.code, output.stderr);
+                differs.then(message).into_iter().collect()
             }
-            ["says", text @ ..] if output.says(&text.join(" ")) => Vec::new(),
+            ["says", text @ ..] if output.contains(&text.join(" ")) => Vec::new(),
             ["says", text @ ..] => vec![format!("does not say {}", text.join(" "))],
-            ["json", wanted @ ..] => missing(&output.stdout, wanted),
-            ["file", name, wanted @ ..] => missing(&folder.text(name), wanted),
+            ["json", expected @ ..] => missing_fields(&output.stdout, expected),
+            ["file", name, expected @ ..] => missing_fields(&folder.text(name), expected),
             ["replace", name, old, new] => {
                 folder.replace(name, old, new);
                 Vec::new()
@@ -90,7 +90,7 @@ fn differences(group: &str, folder: &Folder, aliases: &Aliases) -> Vec<String> {
             }
             _ => panic!("not understood: {line}"),
         };
-        all.extend(wrong.iter().map(|text| format!("prova {command}: {text}")));
+        all.extend(mismatches.iter().map(|text| format!("prova {command}: {text}")));
     }
     all
 }
@@ -98,10 +98,10 @@ fn differences(group: &str, folder: &Folder, aliases: &Aliases) -> Vec<String> {
 fn assert_as_released(name: &str, aliases: &Aliases) {
     let text = COMMANDS.replace("\r\n", "\n");
     let groups: Vec<(usize, &str)> = text.split("\n\n").enumerate().collect();
-    let wrong = side_by_side::each(&groups, |(number, group)| {
-        differences(group, &Folder::of_release(&format!("{name}-{number}")), aliases)
+    let mismatches = side_by_side::parallel_map(&groups, |(number, group)| {
+        differences(group, &TestDir::with_release_files(&format!("{name}-{number}")), aliases)
     });
-    assert!(wrong.iter().all(Vec::is_empty), "\n{}", wrong.concat().join("\n"));
+    assert!(mismatches.iter().all(Vec::is_empty), "\n{}", mismatches.concat().join("\n"));
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn every_verb_and_flag_keeps_its_exit_code_and_json_fields() {
 }
 
 #[test]
-fn every_turkish_alias_does_the_same() {
+fn turkish_aliases_keep_their_exit_codes_and_json_fields() {
     let pairs = ALIASES.split_whitespace().map(|pair| pair.split_once('=').unwrap());
     let aliases: Aliases = pairs.collect();
     for word in aliases.keys() {
@@ -122,6 +122,11 @@ fn every_turkish_alias_does_the_same() {
 #[test]
 fn a_lost_retyped_or_changed_field_is_noticed() {
     let text = r#"{"schema": "a/1", "runs": [{"seed": "7"}]}"#;
-    assert!(missing(text, &[".schema=\"a/1\"", ".runs[].seed:string", ".runs:array"]).is_empty());
-    assert_eq!(missing(text, &[".schema=\"a/2\"", ".runs[].seed:number", ".gone:any"]).len(), 3);
+    assert!(
+        missing_fields(text, &[".schema=\"a/1\"", ".runs[].seed:string", ".runs:array"]).is_empty()
+    );
+    assert_eq!(
+        missing_fields(text, &[".schema=\"a/2\"", ".runs[].seed:number", ".gone:any"]).len(),
+        3
+    );
 }

@@ -1,87 +1,93 @@
-//! A learner whose exercise has changed is told so, keeps their work and is not blamed.
+//! When an exercise changes, the learner is notified, keeps their work and gets no forbidden-edit error.
 
 use prova::course::{Progress, State, exercise, progress, revision, shelf};
 use serde_json::{Value, json};
 
-use crate::folder::{Folder, Output, words};
+use crate::folder::{CommandOutput, TestDir, split_args};
 use crate::stored::{KEYS, PROGRESS};
 
 const CHANGED: &str = "This exercise has changed since you began";
-const MAY_HAVE: &str = "This exercise may have changed";
-const BLAME: &str = "must stay as it was";
+const MAYBE_CHANGED: &str = "This exercise may have changed";
+const FORBIDDEN_EDIT: &str = "must stay as it was";
 
 /// The teacher's exercise in the course of 0.1.0, and the learner's copy of it.
 const ID: &str = "21-a-ikinci-kasa";
 const START: &str = "course/scenarios/exercises/21-a-ikinci-kasa/start.ron";
 const RULES: &str = "course/scenarios/exercises/21-a-ikinci-kasa/exercise.ron";
 const TASK: &str = "course/scenarios/exercises/21-a-ikinci-kasa/text.md";
-const OWN: &str = "alistirmalar/21-a-ikinci-kasa/scenario.ron";
+const LEARNER_FILE: &str = "alistirmalar/21-a-ikinci-kasa/scenario.ron";
 
-fn learn(folder: &Folder, flags: &str) -> Output {
+fn learn(folder: &TestDir, flags: &str) -> CommandOutput {
     folder.run(&format!("learn 21-a --course course {flags}"))
 }
 
-fn graded(output: &Output) -> Value {
+fn graded(output: &CommandOutput) -> Value {
     output.json()["exercises"][0].clone()
 }
 
-fn progress(folder: &Folder) -> Progress {
+fn progress(folder: &TestDir) -> Progress {
     progress::parse(PROGRESS, &folder.text(PROGRESS)).value.unwrap()
 }
 
-/// A folder in which this version has laid the teacher's exercise out.
-fn begun(name: &str) -> Folder {
-    let folder = Folder::of_release(name);
+/// A directory in which the current version has set up the teacher's exercise.
+fn started_exercise(name: &str) -> TestDir {
+    let folder = TestDir::with_release_files(name);
     folder.write(KEYS, "()");
     assert_eq!(learn(&folder, "--reset").code, 0);
     folder
 }
 
-fn move_the_fault(folder: &Folder, file: &str) {
+fn move_the_fault(folder: &TestDir, file: &str) {
     folder.replace(file, "at: \"60s\"", "at: \"70s\"");
 }
 
 #[test]
-fn a_changed_exercise_is_announced_without_blame_and_nothing_is_lost() {
-    let folder = begun("changed");
-    folder.replace(OWN, "replicas: 1", "replicas: 2");
+fn changed_exercise_is_reported_and_work_is_preserved() {
+    let folder = started_exercise("changed");
+    folder.replace(LEARNER_FILE, "replicas: 1", "replicas: 2");
     move_the_fault(&folder, START);
-    let before = (folder.text(OWN), progress(&folder));
+    let before = (folder.text(LEARNER_FILE), progress(&folder));
     for flags in ["--once", "--line"] {
         let output = learn(&folder, flags);
-        assert!(output.says(CHANGED) && output.says(&format!("learn {ID} --reset")), "{output:?}");
-        assert!(output.code == 1 && !output.says(BLAME), "{output:?}");
+        assert!(
+            output.contains(CHANGED) && output.contains(&format!("learn {ID} --reset")),
+            "{output:?}"
+        );
+        assert!(output.code == 1 && !output.contains(FORBIDDEN_EDIT), "{output:?}");
     }
     let output = learn(&folder, "--once --json");
     let grade = graded(&output);
     assert_eq!((&grade["result"], &grade["changed"]), (&json!("failed"), &json!(true)));
-    assert!(output.says(CHANGED) && output.says("--reset") && !output.says(BLAME), "{output:?}");
-    assert_eq!((folder.text(OWN), progress(&folder)), before);
+    assert!(
+        output.contains(CHANGED) && output.contains("--reset") && !output.contains(FORBIDDEN_EDIT),
+        "{output:?}"
+    );
+    assert_eq!((folder.text(LEARNER_FILE), progress(&folder)), before);
 
-    assert!(learn(&folder, "--reset").says("scenario.ron.eski-2"));
-    assert_eq!(folder.text(&format!("{OWN}.eski-2")), before.0);
-    folder.replace(OWN, "replicas: 1", "replicas: 2");
+    assert!(learn(&folder, "--reset").contains("scenario.ron.eski-2"));
+    assert_eq!(folder.text(&format!("{LEARNER_FILE}.eski-2")), before.0);
+    folder.replace(LEARNER_FILE, "replicas: 1", "replicas: 2");
     let output = learn(&folder, "--once");
-    assert!(output.code == 0 && !output.says("has changed"), "{output:?}");
+    assert!(output.code == 0 && !output.contains("has changed"), "{output:?}");
 }
 
 #[test]
-fn the_dashboard_announces_it_until_the_learner_begins_again() {
-    let folder = begun("dashboard");
+fn dashboard_reports_a_changed_exercise_until_reset() {
+    let folder = started_exercise("dashboard");
     move_the_fault(&folder, START);
-    let open = |keys: &str| folder.run_with(&words("dashboard --plain --course course"), keys);
+    let open = |keys: &str| folder.run_with(&split_args("dashboard --plain --course course"), keys);
     let output = open("l\n21-a\n");
-    assert!(output.says(CHANGED) && output.says("r: begins the current"), "{output:?}");
-    assert!(!output.says(BLAME), "{output:?}");
+    assert!(output.contains(CHANGED) && output.contains("r: begins the current"), "{output:?}");
+    assert!(!output.contains(FORBIDDEN_EDIT), "{output:?}");
     open("l\n21-a\nr\nselect 4\nenter\n");
-    assert!(folder.text(OWN).contains("70s"));
+    assert!(folder.text(LEARNER_FILE).contains("70s"));
     let output = open("l\n21-a\n");
-    assert!(output.says("İkinci kasa") && !output.says(CHANGED), "{output:?}");
+    assert!(output.contains("İkinci kasa") && !output.contains(CHANGED), "{output:?}");
 }
 
 #[test]
 fn a_change_of_the_checks_counts_and_a_change_of_prose_does_not() {
-    let folder = begun("prose");
+    let folder = started_exercise("prose");
     folder.replace(RULES, "Kaç kasa isteniyor?", "Kaç kasa gerekir?");
     folder.replace(RULES, "Her an hazır", "Her zaman hazır");
     folder.write(TASK, "Bir kasa daha açın.\n");
@@ -89,50 +95,55 @@ fn a_change_of_the_checks_counts_and_a_change_of_prose_does_not() {
     folder.write(START, &format!("// Yeni bir açıklama.\r\n{start}"));
     assert_eq!(graded(&learn(&folder, "--once --json"))["changed"], false);
     folder.replace(RULES, "from: \"45s\"", "from: \"40s\"");
-    assert!(learn(&folder, "--once").says(CHANGED));
+    assert!(learn(&folder, "--once").contains(CHANGED));
 }
 
 #[test]
-fn a_learner_who_changes_what_must_stay_is_told_that() {
-    let folder = begun("own-change");
-    move_the_fault(&folder, OWN);
+fn editing_a_protected_part_is_reported() {
+    let folder = started_exercise("own-change");
+    move_the_fault(&folder, LEARNER_FILE);
     let output = learn(&folder, "--once");
-    assert!(output.says(BLAME) && !output.says("This exercise"), "{output:?}");
+    assert!(output.contains(FORBIDDEN_EDIT) && !output.contains("This exercise"), "{output:?}");
     assert_eq!(progress(&folder).exercises[ID].attempts, 2);
 }
 
 #[test]
-fn an_own_exercise_begun_under_0_1_0_is_judged_by_what_its_folder_shows() {
-    let folder = Folder::of_release("own-unchanged");
-    assert!(!learn(&folder, "--once").says("This exercise"));
+fn custom_exercise_from_0_1_0_detects_changes_from_its_files() {
+    let folder = TestDir::with_release_files("own-unchanged");
+    assert!(!learn(&folder, "--once").contains("This exercise"));
     // From then on its revision is known.
     move_the_fault(&folder, START);
-    assert!(learn(&folder, "--once").says(CHANGED));
+    assert!(learn(&folder, "--once").contains(CHANGED));
 
-    let folder = Folder::of_release("own-start");
+    let folder = TestDir::with_release_files("own-start");
     move_the_fault(&folder, START);
     let output = learn(&folder, "--once");
-    assert!(output.says(MAY_HAVE) && output.says("--reset") && !output.says(BLAME), "{output:?}");
+    assert!(
+        output.contains(MAYBE_CHANGED)
+            && output.contains("--reset")
+            && !output.contains(FORBIDDEN_EDIT),
+        "{output:?}"
+    );
     assert_eq!(graded(&learn(&folder, "--once --json"))["changed"], Value::Null);
 
-    let folder = Folder::of_release("own-task");
+    let folder = TestDir::with_release_files("own-task");
     folder.write(TASK, "Üç kasa açın.\n");
-    assert!(learn(&folder, "--once").says(CHANGED));
+    assert!(learn(&folder, "--once").contains(CHANGED));
     learn(&folder, "--reset");
     assert_eq!(folder.text(&format!("alistirmalar/{ID}/text.md")), "Üç kasa açın.\n");
 }
 
 #[test]
 fn a_solution_that_no_longer_passes_stays_done() {
-    let folder = begun("solved");
-    folder.replace(OWN, "replicas: 1", "replicas: 2");
+    let folder = started_exercise("solved");
+    folder.replace(LEARNER_FILE, "replicas: 1", "replicas: 2");
     assert_eq!(learn(&folder, "--once").code, 0);
     let before = progress(&folder);
     folder.replace(RULES, "\"deployment/kasa\", 1", "\"deployment/kasa\", 2");
-    // As under 0.1.0, only the progress knows.
+    // As in 0.1.0, only the progress file has this information.
     folder.remove(&format!("alistirmalar/{ID}/revision.txt"));
     let output = learn(&folder, "--once");
-    assert!(output.code == 1 && output.says("solved the exercise before"), "{output:?}");
+    assert!(output.code == 1 && output.contains("solved the exercise before"), "{output:?}");
     assert_eq!((before.state(ID), progress(&folder)), (State::Done, before));
 }
 
@@ -143,13 +154,13 @@ fn a_file_of_an_earlier_revision_is_recognized_by_its_content() {
         ("12-b-oy-bolunmesi", "scenario.ron"),
         ("12-c-bolunmeyi-kur", "scenario.ron"),
     ] {
-        let folder = Folder::empty("earlier");
+        let folder = TestDir::empty("earlier");
         let once = || folder.run(&format!("learn {id} --once"));
-        assert!(!once().says("This exercise"), "{id}");
+        assert!(!once().contains("This exercise"), "{id}");
         let earlier = shelf::text(&shelf::path_of(id, "earlier.ron")).unwrap();
         folder.write(&format!("alistirmalar/{id}/{file}"), earlier);
         let output = once();
-        assert!(output.says(CHANGED) && !output.says(BLAME), "{output:?}");
+        assert!(output.contains(CHANGED) && !output.contains(FORBIDDEN_EDIT), "{output:?}");
     }
 }
 
@@ -157,7 +168,7 @@ fn a_file_of_an_earlier_revision_is_recognized_by_its_content() {
 fn a_built_in_exercise_begun_under_0_1_0_has_changed_if_its_fingerprint_has() {
     let released = include_str!("../../src/course/revisions-0.1.0.txt");
     assert_eq!(released.lines().count(), 69);
-    let folder = Folder::empty("built-in");
+    let folder = TestDir::empty("built-in");
     let mut unchanged = 0;
     for (id, begun) in released.lines().filter_map(|line| line.split_once(' ')) {
         let exercise = exercise(id).unwrap().value.unwrap();
@@ -171,16 +182,16 @@ fn a_built_in_exercise_begun_under_0_1_0_has_changed_if_its_fingerprint_has() {
 }
 
 #[test]
-fn fingerprints_are_made_as_learners_folders_hold_them() {
-    let folder = begun("fingerprint");
+fn exercise_fingerprint_is_stable() {
+    let folder = started_exercise("fingerprint");
     assert_eq!(folder.text(&format!("alistirmalar/{ID}/revision.txt")), "be35aaaf4f398d49\n");
 }
 
 #[test]
-fn verify_takes_as_many_seeds_as_sweep() {
-    let folder = Folder::empty("seeds");
+fn verify_has_the_same_seed_limit_as_sweep() {
+    let folder = TestDir::empty("seeds");
     let verify = folder.run("learn --verify --seeds 1000001");
     let sweep = folder.run("sweep first-pod --seeds 1..1000001");
-    assert!(verify.says("at most"), "{verify:?}");
+    assert!(verify.contains("at most"), "{verify:?}");
     assert_eq!((verify.code, verify.stderr), (2, sweep.stderr));
 }

@@ -1,4 +1,4 @@
-//! A folder of one test, and the program run in it.
+//! A per-test directory in which the program runs.
 
 use std::fs;
 use std::io::Write as _;
@@ -14,39 +14,38 @@ pub(crate) fn release() -> PathBuf {
 }
 
 /// The working directory of a test.
-pub(crate) struct Folder(PathBuf);
+pub(crate) struct TestDir(PathBuf);
 
-/// How the program ended.
 #[derive(Debug, Default)]
-pub(crate) struct Output {
+pub(crate) struct CommandOutput {
     pub(crate) code: i32,
     pub(crate) stdout: String,
     pub(crate) stderr: String,
 }
 
-impl Output {
+impl CommandOutput {
     /// Whether stdout or stderr contains the text, wherever their lines are wrapped.
-    pub(crate) fn says(&self, text: &str) -> bool {
+    pub(crate) fn contains(&self, text: &str) -> bool {
         let unwrapped = |all: &String| all.split_whitespace().collect::<Vec<_>>().join(" ");
         [&self.stdout, &self.stderr].into_iter().any(|all| unwrapped(all).contains(text))
     }
 
     pub(crate) fn json(&self) -> Value {
-        serde_json::from_str(&self.stdout).unwrap_or_else(|why| panic!("{why}: {self:?}"))
+        serde_json::from_str(&self.stdout).unwrap_or_else(|error| panic!("{error}: {self:?}"))
     }
 }
 
-impl Folder {
-    pub(crate) fn empty(name: &str) -> Folder {
+impl TestDir {
+    pub(crate) fn empty(name: &str) -> TestDir {
         let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("compatibility").join(name);
         let _ = fs::remove_dir_all(&path);
         fs::create_dir_all(&path).unwrap();
-        Folder(path)
+        TestDir(path)
     }
 
-    /// A folder as a user of 0.1.0 left it.
-    pub(crate) fn of_release(name: &str) -> Folder {
-        let folder = Folder::empty(name);
+    /// A directory with the files of a 0.1.0 user.
+    pub(crate) fn with_release_files(name: &str) -> TestDir {
+        let folder = TestDir::empty(name);
         for part in ["inputs", "stored"] {
             copy(&release().join(part), &folder.0);
         }
@@ -54,14 +53,14 @@ impl Folder {
     }
 
     /// A copy of the files that release 0.2.0 stored.
-    pub(crate) fn from_0_2_0(name: &str) -> Folder {
-        let folder = Folder::empty(&format!("0.2.0-{name}"));
+    pub(crate) fn from_0_2_0(name: &str) -> TestDir {
+        let folder = TestDir::empty(&format!("0.2.0-{name}"));
         copy(&release().with_file_name("0.2.0").join("stored"), &folder.0);
         folder
     }
 
     pub(crate) fn text(&self, name: &str) -> String {
-        fs::read_to_string(self.0.join(name)).unwrap_or_else(|why| panic!("{name}: {why}"))
+        fs::read_to_string(self.0.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
     }
 
     pub(crate) fn write(&self, name: &str, text: &str) {
@@ -81,15 +80,14 @@ impl Folder {
         self.write(name, &text.replacen(old, new, 1));
     }
 
-    /// Runs the program with the words of a line.
-    pub(crate) fn run(&self, line: &str) -> Output {
-        self.run_with(&words(line), "")
+    pub(crate) fn run(&self, line: &str) -> CommandOutput {
+        self.run_with(&split_args(line), "")
     }
 
-    /// Runs the program in English, with no other program to be found.
-    pub(crate) fn run_with(&self, words: &[&str], input: &str) -> Output {
+    /// Runs the program in English with an empty `PATH`.
+    pub(crate) fn run_with(&self, args: &[&str], input: &str) -> CommandOutput {
         let mut command = crate::program::command();
-        command.args(words).current_dir(&self.0).env("PROVA_LANG", "en").env("PATH", "");
+        command.args(args).current_dir(&self.0).env("PROVA_LANG", "en").env("PATH", "");
         command.env_remove("PROVA_COURSE").env_remove("PROVA_CLASS");
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = command.spawn().unwrap();
@@ -98,18 +96,18 @@ impl Folder {
         let output = child.wait_with_output().unwrap();
         let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
         let code = output.status.code().unwrap_or(-1);
-        Output { code, stdout: text(output.stdout), stderr: text(output.stderr) }
+        CommandOutput { code, stdout: text(output.stdout), stderr: text(output.stderr) }
     }
 }
 
-impl Sources for Folder {
+impl Sources for TestDir {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         fs::read_to_string(self.0.join(name)).map_err(|_| ReadError::NotFound)
     }
 }
 
-/// The words of a line; single quotes hold a word together.
-pub(crate) fn words(line: &str) -> Vec<&str> {
+/// Splits a command line at whitespace, honoring single quotes.
+pub(crate) fn split_args(line: &str) -> Vec<&str> {
     let parts = line.split('\'').zip([false, true].into_iter().cycle());
     parts
         .flat_map(

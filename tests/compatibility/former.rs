@@ -10,7 +10,7 @@ use prova::scenario::steps::STEPS;
 use prova::scenario::{Overrides, TEMPLATE, action, load};
 use prova::texts::Lang;
 
-use crate::folder::Folder;
+use crate::folder::TestDir;
 
 #[expect(unused_imports, reason = "the imports are the test")]
 mod aliases {
@@ -32,7 +32,7 @@ mod aliases {
 }
 
 #[test]
-fn former_constants_and_names_of_views_have_their_meaning() {
+fn legacy_constants_and_view_names_still_work() {
     assert_eq!(TEMPLATE, prova::scenario::template(Lang::Tr));
     assert!(FAULTS.contains(&"heal") && !FAULTS.contains(&"apply"));
     assert!(STEPS.contains(&"apply") && !STEPS.contains(&"heal"));
@@ -42,16 +42,16 @@ fn former_constants_and_names_of_views_have_their_meaning() {
 }
 
 #[test]
-fn a_figure_is_a_picture_of_its_moment() {
-    let folder = Folder::of_release("figure");
+fn figure_renders_an_svg_at_a_bookmark() {
+    let folder = TestDir::with_release_files("figure");
     let picture = figure("green.ron", "middle", "map", &folder).unwrap();
     assert!(picture.contains("<svg") && picture.contains("15,000"), "{picture}");
     assert_eq!(figure("green.ron", "middle", "no-such-view", &folder), None);
 }
 
 #[test]
-fn a_journal_and_a_strip_tell_what_their_successors_do() {
-    let folder = Folder::of_release("journal");
+fn legacy_journal_and_strip_still_work() {
+    let folder = TestDir::with_release_files("journal");
     let plan = Arc::new(load(&["green.ron"], &Overrides::default(), &folder).value.unwrap());
     let mut timeline = Timeline::new(plan.clone(), Options::default()).unwrap();
     let words = "cordon(\"n1\")";

@@ -1,15 +1,15 @@
-//! A recording names the Prova that wrote it, and a replay by another one says so.
+//! Recordings store the Prova version, and a replay reports a version mismatch.
 
 use prova::course::progress::fingerprint;
 use serde_json::{Value, json};
 
-use crate::folder::Folder;
+use crate::folder::TestDir;
 
 const CAVEAT: &str = "differences may come from the version";
 
 /// A folder with `new.jsonl`, and the header of that recording.
-fn recorded(name: &str) -> (Folder, Value) {
-    let folder = Folder::of_release(name);
+fn recorded(name: &str) -> (TestDir, Value) {
+    let folder = TestDir::with_release_files(name);
     assert_eq!(folder.run("run green.ron --quiet --record new.jsonl").code, 0);
     let header = folder.text("new.jsonl").lines().next().unwrap().parse().unwrap();
     (folder, header)
@@ -24,32 +24,32 @@ fn a_recording_carries_the_version_and_the_fingerprint_of_the_pinned_digests() {
 }
 
 #[test]
-fn a_difference_on_the_same_engine_is_not_put_down_to_the_version() {
+fn mismatch_on_the_same_engine_does_not_mention_the_version() {
     let (folder, _) = recorded("same-engine");
     folder.replace("new.jsonl", "\"seed\":1", "\"seed\":2");
     let output = folder.run("replay new.jsonl");
-    assert!(output.code == 4 && !output.says("version"), "{output:?}");
+    assert!(output.code == 4 && !output.contains("version"), "{output:?}");
     let json = folder.run("replay new.jsonl --json").json();
     assert_eq!((&json["other_engine"], &json["remarks"]), (&json!(false), &json!([])));
 }
 
 #[test]
-fn another_engine_of_the_same_version_is_named_and_still_differs() {
+fn replay_reports_a_different_engine_fingerprint() {
     let (folder, header) = recorded("other-engine");
     folder.replace("new.jsonl", header["engine"].as_str().unwrap(), "0123456789abcdef");
     folder.replace("new.jsonl", "\"seed\":1", "\"seed\":2");
     let output = folder.run("replay new.jsonl");
-    assert!(output.says("0123456789abcdef") && output.says(CAVEAT), "{output:?}");
+    assert!(output.contains("0123456789abcdef") && output.contains(CAVEAT), "{output:?}");
     assert_eq!(output.code, 4);
 }
 
 #[test]
-fn a_recording_of_0_1_0_is_said_to_be_of_that_version() {
-    let folder = Folder::of_release("released");
+fn replay_identifies_a_0_1_0_recording() {
+    let folder = TestDir::with_release_files("released");
     for name in ["recording.jsonl", "trace.jsonl"] {
         let output = folder.run(&format!("replay {name}"));
-        assert!(output.says("Prova 0.1.0") && output.says(CAVEAT), "{output:?}");
-        assert!(folder.run(&format!("replay {name} --lang tr")).says("sürümden"));
+        assert!(output.contains("Prova 0.1.0") && output.contains(CAVEAT), "{output:?}");
+        assert!(folder.run(&format!("replay {name} --lang tr")).contains("sürümden"));
         let json = folder.run(&format!("replay {name} --json")).json();
         assert_eq!(json["recorded_by"], json!({"version": "0.1.0", "engine": null}));
         assert_eq!(json["replayed_by"]["version"], env!("CARGO_PKG_VERSION"));
@@ -59,9 +59,9 @@ fn a_recording_of_0_1_0_is_said_to_be_of_that_version() {
 }
 
 #[test]
-fn inputs_that_this_version_refuses_name_the_version_too() {
-    let folder = Folder::of_release("refused-inputs");
+fn invalid_recorded_input_mentions_the_version() {
+    let folder = TestDir::with_release_files("refused-inputs");
     folder.replace("recording.jsonl", "until:", "untill:");
     let output = folder.run("replay recording.jsonl");
-    assert!(output.code == 3 && output.says(CAVEAT), "{output:?}");
+    assert!(output.code == 3 && output.contains(CAVEAT), "{output:?}");
 }

@@ -6,13 +6,13 @@ use prova::dashboard::keyfile;
 use prova::dashboard::keys::Press;
 use prova::scenario::{Overrides, Plan, load};
 
-use crate::folder::Folder;
+use crate::folder::TestDir;
 
 pub(crate) const PROGRESS: &str = ".prova/ilerleme.ron";
 pub(crate) const SESSION: &str = ".prova/oturum.ron";
 pub(crate) const KEYS: &str = ".prova/tuslar.ron";
 
-pub(crate) fn plan(folder: &Folder, name: &str) -> Plan {
+pub(crate) fn plan(folder: &TestDir, name: &str) -> Plan {
     let loaded = load(&[name], &Overrides::default(), folder);
     loaded.value.unwrap_or_else(|| panic!("{name}: {:?}", loaded.diagnostics))
 }
@@ -22,8 +22,8 @@ pub(crate) fn steps(plan: &Plan) -> Vec<(u64, &str)> {
 }
 
 #[test]
-fn a_scenario_is_read_whole_and_passes() {
-    let folder = Folder::of_release("scenario");
+fn stored_scenario_loads_completely_and_passes() {
+    let folder = TestDir::with_release_files("scenario");
     let plan = plan(&folder, "scenario.ron");
     assert_eq!(plan.title, "Senaryonun tek satırlık adı");
     assert_eq!((plan.until.as_secs(), plan.cluster.nodes.len(), plan.objects.len()), (600, 3, 2));
@@ -35,7 +35,7 @@ fn a_scenario_is_read_whole_and_passes() {
 
 #[test]
 fn a_session_becomes_a_scenario_with_the_users_action() {
-    let folder = Folder::of_release("session");
+    let folder = TestDir::with_release_files("session");
     assert_eq!(folder.run("new mine.ron --from-session").code, 0);
     for name in [SESSION, "mine.ron"] {
         let plan = plan(&folder, name);
@@ -47,7 +47,7 @@ fn a_session_becomes_a_scenario_with_the_users_action() {
 
 #[test]
 fn a_progress_keeps_every_record_when_another_is_added() {
-    let folder = Folder::of_release("progress");
+    let folder = TestDir::with_release_files("progress");
     let read = || progress::parse(PROGRESS, &folder.text(PROGRESS)).value.unwrap();
     let before = read();
     assert_eq!(before.to_text(), folder.text(PROGRESS));
@@ -60,8 +60,8 @@ fn a_progress_keeps_every_record_when_another_is_added() {
 }
 
 #[test]
-fn a_file_of_keys_names_every_command_in_either_language() {
-    let folder = Folder::of_release("keys");
+fn stored_key_bindings_load_in_both_languages() {
+    let folder = TestDir::with_release_files("keys");
     for name in [KEYS, "keys.en.ron"] {
         let loaded = keyfile::parse(name, &folder.text(name));
         let keys = loaded.value.unwrap_or_else(|| panic!("{name}: {:?}", loaded.diagnostics));
@@ -72,29 +72,30 @@ fn a_file_of_keys_names_every_command_in_either_language() {
 }
 
 #[test]
-fn a_recording_and_a_trace_play_their_inputs() {
+fn recording_and_trace_replay_their_embedded_inputs() {
     // The inputs are in the header: none of the recorded files is here.
-    let (stored, folder) = (Folder::of_release("recorded"), Folder::empty("recorded-alone"));
+    let (stored, folder) =
+        (TestDir::with_release_files("recorded"), TestDir::empty("recorded-alone"));
     for (name, checkpoints) in [("recording.jsonl", 3), ("trace.jsonl", 1)] {
         folder.write(name, &stored.text(name));
         let output = folder.run(&format!("replay {name} --json"));
         let json = output.json();
         assert_eq!(json["checkpoints"], checkpoints, "{name}");
-        // The digests belong to the engine, so either answer is right.
+        // Digests depend on the engine version, so either result is valid.
         assert_eq!(output.code, if json["same"] == true { 0 } else { 4 }, "{output:?}");
     }
 }
 
 #[test]
-fn a_trace_plays_with_the_flags_that_it_was_written_with() {
-    let folder = Folder::of_release("flags");
+fn trace_replays_with_its_recorded_flags() {
+    let folder = TestDir::with_release_files("flags");
     let header = |name: &str| {
         folder.text(name).lines().next().unwrap().parse::<serde_json::Value>().unwrap()
     };
     folder.write("short.ron", header("trace.jsonl")["texts"]["short.ron"].as_str().unwrap());
     let flags = "--seed 7 --nodes 1 --until 7s --set pre-vote=false --create-namespace";
     assert_eq!(folder.run(&format!("run short.ron --quiet --trace now.jsonl {flags}")).code, 0);
-    // The old header before today's events: they agree only if all of it was understood.
+    // The old header with current events: they match only if the whole header was parsed.
     let now = folder.text("now.jsonl");
     let events = now.split_once('\n').unwrap().1;
     folder.write("mixed.jsonl", &format!("{}\n{events}", header("trace.jsonl")));
@@ -102,8 +103,8 @@ fn a_trace_plays_with_the_flags_that_it_was_written_with() {
 }
 
 #[test]
-fn answers_are_read_whole() {
-    let folder = Folder::of_release("answers");
+fn stored_answers_load_completely() {
+    let folder = TestDir::with_release_files("answers");
     let answers = answer::load("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron", &folder);
     let answers = answers.value.unwrap();
     let shown = answers.iter().map(|(name, answer)| format!("{name} {}", answer.shown()));
@@ -111,8 +112,8 @@ fn answers_are_read_whole() {
 }
 
 #[test]
-fn an_own_course_gives_its_scenario_lesson_quiz_and_exercise() {
-    let folder = Folder::of_release("course");
+fn custom_course_provides_its_scenario_lesson_quiz_and_exercise() {
+    let folder = TestDir::with_release_files("course");
     for (line, code, text) in [
         ("run kantin --quiet", 0, "digest"),
         ("frame kantin --lesson 21-kantin --form plain", 0, "Kantin"),
@@ -122,22 +123,22 @@ fn an_own_course_gives_its_scenario_lesson_quiz_and_exercise() {
         ("learn --verify --seeds 2", 0, "1"),
     ] {
         let output = folder.run(&format!("{line} --course course"));
-        assert!(output.code == code && output.says(text), "{line}: {output:?}");
+        assert!(output.code == code && output.contains(text), "{line}: {output:?}");
     }
 }
 
 /// Release 0.1.0 accepted `-w` as a key or a value.
 #[test]
 fn an_etcdctl_step_with_an_output_format_loads_with_a_warning_and_fails() {
-    let folder = Folder::empty("etcdctl-format");
+    let folder = TestDir::empty("etcdctl-format");
     let scenario = r#"(title: "t", until: "20s", steps: [(at: "10s", do: etcdctl("put a -w"))],
         expect: [eventually(that: answer("etcdctl put", says: "--write-out", failed: true))])"#;
     folder.write("format.ron", scenario);
     let check = folder.run("check format.ron");
-    assert!(check.code == 0 && check.says("warning[P0531]"), "{check:?}");
+    assert!(check.code == 0 && check.contains("warning[P0531]"), "{check:?}");
     let run = folder.run("run format.ron");
     assert_eq!(run.code, 0, "{run:?}");
 
     folder.replace("format.ron", "put a -w", "put a");
-    assert!(folder.run("check format.ron").says("error[P0531]"));
+    assert!(folder.run("check format.ron").contains("error[P0531]"));
 }

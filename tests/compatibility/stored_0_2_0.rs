@@ -10,24 +10,24 @@ use prova::dashboard::keyfile;
 use prova::dashboard::keys::Press;
 use serde_json::{Value, json};
 
-use crate::folder::{Folder, Output};
+use crate::folder::{CommandOutput, TestDir};
 use crate::stored::{KEYS, PROGRESS, SESSION, plan, steps};
 
 /// Runs a command that must exit with 0.
 #[track_caller]
-fn run_ok(folder: &Folder, command: &str) -> Output {
+fn run_ok(folder: &TestDir, command: &str) -> CommandOutput {
     let output = folder.run(command);
     assert_eq!(output.code, 0, "{command}: {output:?}");
     output
 }
 
-fn first_json_line(folder: &Folder, file: &str) -> Value {
+fn first_json_line(folder: &TestDir, file: &str) -> Value {
     folder.text(file).lines().next().unwrap().parse().unwrap()
 }
 
 #[test]
 fn a_scenario_loads_every_section_and_passes() {
-    let folder = Folder::from_0_2_0("scenario");
+    let folder = TestDir::from_0_2_0("scenario");
     let plan = plan(&folder, "scenario.ron");
     assert_eq!(plan.title, "What the scenario is called, in one line");
     assert_eq!((plan.until.as_secs(), plan.cluster.nodes.len(), plan.objects.len()), (600, 3, 2));
@@ -39,7 +39,7 @@ fn a_scenario_loads_every_section_and_passes() {
 
 #[test]
 fn dashboard_and_serve_sessions_replay_their_requests_and_steps() {
-    let folder = Folder::from_0_2_0("sessions");
+    let folder = TestDir::from_0_2_0("sessions");
     run_ok(&folder, "new copy.ron --from-session");
     for (file, node) in [(SESSION, "n1"), ("copy.ron", "n1"), (".prova/serve-1.ron", "n2")] {
         let command = format!("kubectl {file} -- get configmap/note node/{node} -o json");
@@ -54,7 +54,7 @@ fn dashboard_and_serve_sessions_replay_their_requests_and_steps() {
 /// change in defaulting would change the hash in their pods' names.
 #[test]
 fn a_serve_session_still_labels_and_deletes_the_pods_that_it_names() {
-    let folder = Folder::from_0_2_0("serve");
+    let folder = TestDir::from_0_2_0("serve");
     let pods = |time: &str, selector: &str| -> Vec<String> {
         let command =
             format!("kubectl .prova/serve-1.ron --at {time} -- get pods -o name -l {selector}");
@@ -73,7 +73,7 @@ fn a_serve_session_still_labels_and_deletes_the_pods_that_it_names() {
 /// The pod template of `21-x` has limits but no requests.
 #[test]
 fn an_incident_journal_still_labels_the_pod_that_it_names_and_passes() {
-    let folder = Folder::from_0_2_0("journals");
+    let folder = TestDir::from_0_2_0("journals");
     for (incident, label, prefix) in [
         ("05-x", "inspected=true", "pod/vitrin-"),
         ("21-x --course course", "quarantine=true", "pod/limited-"),
@@ -88,7 +88,7 @@ fn an_incident_journal_still_labels_the_pod_that_it_names_and_passes() {
 
 #[test]
 fn exercise_progress_keeps_every_record_when_another_is_added() {
-    let folder = Folder::from_0_2_0("progress");
+    let folder = TestDir::from_0_2_0("progress");
     let read = || progress::parse(PROGRESS, &folder.text(PROGRESS)).value.unwrap();
     let before = read();
     assert_eq!(before.to_text(), folder.text(PROGRESS));
@@ -102,7 +102,7 @@ fn exercise_progress_keeps_every_record_when_another_is_added() {
 
 #[test]
 fn lesson_progress_keeps_its_quiz_results() {
-    let text = Folder::from_0_2_0("lessons").text(".prova/dersler.ron");
+    let text = TestDir::from_0_2_0("lessons").text(".prova/dersler.ron");
     let lessons = LessonProgress::parse(&text).unwrap();
     assert_eq!(lessons.chapters["21-kantin"].quiz["21-1"], AnswerOutcome::Right);
     assert_eq!(lessons.to_text(), text);
@@ -110,7 +110,7 @@ fn lesson_progress_keeps_its_quiz_results() {
 
 #[test]
 fn key_bindings_name_every_command_in_either_language() {
-    let folder = Folder::from_0_2_0("keys");
+    let folder = TestDir::from_0_2_0("keys");
     for file in [KEYS, "keys.en.ron"] {
         let loaded = keyfile::parse(file, &folder.text(file));
         let keys = loaded.value.unwrap_or_else(|| panic!("{file}: {:?}", loaded.diagnostics));
@@ -124,7 +124,7 @@ fn key_bindings_name_every_command_in_either_language() {
 
 #[test]
 fn answers_with_english_names_are_loaded_and_graded() {
-    let folder = Folder::from_0_2_0("answers");
+    let folder = TestDir::from_0_2_0("answers");
     let answers = answer::load("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron", &folder);
     let answers = answers.value.unwrap();
     let lines = answers.iter().map(|(name, answer)| format!("{name} {}", answer.shown()));
@@ -132,14 +132,16 @@ fn answers_with_english_names_are_loaded_and_graded() {
     // The correct times depend on the engine, so the answers need not pass.
     let grade = folder.run("learn 14-a --once");
     assert!(
-        ["48", "348", "352"].iter().all(|seconds| grade.says(&format!("prediction {seconds} s"))),
+        ["48", "348", "352"]
+            .iter()
+            .all(|seconds| grade.contains(&format!("prediction {seconds} s"))),
         "{grade:?}"
     );
 }
 
 #[test]
 fn a_recording_and_a_trace_replay_with_their_inputs_and_flags() {
-    let (samples, folder) = (Folder::from_0_2_0("recordings"), Folder::empty("0.2.0-replay"));
+    let (samples, folder) = (TestDir::from_0_2_0("recordings"), TestDir::empty("0.2.0-replay"));
     let header = first_json_line(&samples, "trace.jsonl");
     samples.write("etcd.ron", header["texts"]["etcd.ron"].as_str().unwrap());
     let record =
@@ -163,7 +165,7 @@ fn a_recording_and_a_trace_replay_with_their_inputs_and_flags() {
 
 #[test]
 fn a_custom_course_provides_its_lesson_quiz_and_exercises() {
-    let folder = Folder::from_0_2_0("course");
+    let folder = TestDir::from_0_2_0("course");
     for (command, code, text) in [
         ("frame kantin --lesson 21-kantin --form plain", 0, "Kantin"),
         ("quiz 21", 1, "Çöken kasayı kim yeniden başlatır?"),
@@ -172,13 +174,13 @@ fn a_custom_course_provides_its_lesson_quiz_and_exercises() {
         ("learn --verify --seeds 1", 0, "2 exercises"),
     ] {
         let output = folder.run(&format!("{command} --course course"));
-        assert!(output.code == code && output.says(text), "{command}: {output:?}");
+        assert!(output.code == code && output.contains(text), "{command}: {output:?}");
     }
 }
 
 #[test]
 fn a_learners_manifest_passes_and_its_exercise_counts_as_unchanged() {
-    let folder = Folder::from_0_2_0("manifest");
+    let folder = TestDir::from_0_2_0("manifest");
     let grade = run_ok(&folder, "learn 21-b --once --json --course course").json();
     assert_eq!(grade["exercises"][0]["result"], "passed", "{grade}");
     assert_eq!(grade["exercises"][0]["changed"], false, "{grade}");
@@ -186,7 +188,7 @@ fn a_learners_manifest_passes_and_its_exercise_counts_as_unchanged() {
 
 #[test]
 fn a_catalog_entry_still_determines_how_its_image_behaves() {
-    let folder = Folder::from_0_2_0("catalog");
+    let folder = TestDir::from_0_2_0("catalog");
     let manifest = folder.text("shop.yaml");
     let env = "env: [{name: DATABASE_URL, value: db}],";
     for (fields, code, text) in [
@@ -196,7 +198,7 @@ fn a_catalog_entry_still_determines_how_its_image_behaves() {
     ] {
         folder.write("shop.yaml", &manifest.replace("name: app,", &format!("name: app, {fields}")));
         let output = folder.run("run shop.yaml --catalog catalog --until 90s");
-        assert!(output.code == code && output.says(text), "{fields}: {output:?}");
+        assert!(output.code == code && output.contains(text), "{fields}: {output:?}");
     }
 }
 
@@ -204,7 +206,7 @@ fn a_catalog_entry_still_determines_how_its_image_behaves() {
 /// that nothing else keeps them from being read.
 #[test]
 fn shard_folders_are_readable_but_merged_only_by_the_build_that_wrote_them() {
-    let folder = Folder::from_0_2_0("shards");
+    let folder = TestDir::from_0_2_0("shards");
     run_ok(&folder, "sweep apps.ron --seeds 1..1 --shard 1/1 --out current");
     let [stored, current] = ["sweep", "current"].map(|name| {
         let job = first_json_line(&folder, &format!("{name}/prova-job.json"));
@@ -216,7 +218,7 @@ fn shard_folders_are_readable_but_merged_only_by_the_build_that_wrote_them() {
         let merge = format!("{verb} --merge {verb} --json");
         if stored != current {
             let output = folder.run(&merge);
-            assert!(output.code == 6 && output.says(&stored), "{output:?}");
+            assert!(output.code == 6 && output.contains(&stored), "{output:?}");
         }
         folder.replace(&format!("{verb}/prova-job.json"), &stored, &current);
         for index in 1..=shards {

@@ -1,5 +1,5 @@
-//! Laws of the scheduler under random histories: it never overcommits a node, its queue loses no
-//! pod, its counts are those that one would count.
+//! Property tests: the scheduler never overcommits a node, never loses a queued pod, and keeps correct
+//! counts.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,68 +19,74 @@ use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
 
 /// One step of a random history.
 #[derive(Clone, Debug)]
-enum Step {
-    /// A node comes, or comes back with another size.
-    Node { name: u8, zone: u8, cpu: i64, pods: i64 },
-    /// A node goes; its pods stay accounted for.
-    NodeGone(u8),
-    /// A pod comes.
-    Pod { app: u8, cpu: i64, port: bool },
-    /// A pod goes, wherever it is.
-    PodGone(usize),
-    /// A pod begins to end.
+enum SchedulerOp {
+    /// Adds or resizes a node.
+    Node {
+        name: u8,
+        zone: u8,
+        cpu: i64,
+        pods: i64,
+    },
+    /// Deletes a node; its pods are still counted.
+    DeleteNode(u8),
+    Pod {
+        app: u8,
+        cpu: i64,
+        port: bool,
+    },
+    DeletePod(usize),
     Terminate(usize),
-    /// One cycle: decide, and confirm the binding or have it refused.
-    Cycle { refused: bool },
-    /// Time passes.
+    /// One scheduling cycle, whose binding succeeds or is rejected.
+    Cycle {
+        refused: bool,
+    },
     Wait(u64),
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn step() -> impl Strategy<Value = SchedulerOp> {
     prop_oneof![
         2 => (0..6u8, 0..3u8, 1..8i64, 1..5i64).prop_map(|(name, zone, cpu, pods)| {
-            Step::Node { name, zone, cpu: cpu * 250, pods }
+            SchedulerOp::Node { name, zone, cpu: cpu * 250, pods }
         }),
-        1 => (0..6u8).prop_map(Step::NodeGone),
+        1 => (0..6u8).prop_map(SchedulerOp::DeleteNode),
         6 => (0..3u8, 0..5i64, prop::bool::weighted(0.1)).prop_map(|(app, cpu, port)| {
-            Step::Pod { app, cpu: cpu * 150, port }
+            SchedulerOp::Pod { app, cpu: cpu * 150, port }
         }),
-        2 => any::<prop::sample::Index>().prop_map(|index| Step::PodGone(index.index(1000))),
-        1 => any::<prop::sample::Index>().prop_map(|index| Step::Terminate(index.index(1000))),
-        8 => prop::bool::weighted(0.1).prop_map(|refused| Step::Cycle { refused }),
-        1 => (0..20u64).prop_map(Step::Wait),
+        2 => any::<prop::sample::Index>().prop_map(|index| SchedulerOp::DeletePod(index.index(1000))),
+        1 => any::<prop::sample::Index>().prop_map(|index| SchedulerOp::Terminate(index.index(1000))),
+        8 => prop::bool::weighted(0.1).prop_map(|refused| SchedulerOp::Cycle { refused }),
+        1 => (0..20u64).prop_map(SchedulerOp::Wait),
     ]
 }
 
-/// A pod of the model.
 #[derive(Clone, Debug)]
-struct Known {
+struct ModelPod {
     pod: Arc<Pod>,
     cpu: i64,
     node: Option<String>,
 }
 
-/// The scheduler's parts without its messages, beside a model of the cluster.
-struct Stage {
+/// The scheduler's components without messaging, and a reference model of the cluster.
+struct SchedulerHarness {
     snapshot: Snapshot,
     queue: SchedulingQueue,
     profile: Profile,
     algorithm: Algorithm,
-    chance: Stream,
+    rng: Stream,
     now: SimTime,
     nodes: BTreeMap<String, Arc<Node>>,
-    pods: BTreeMap<u64, Known>,
+    pods: BTreeMap<u64, ModelPod>,
     last_uid: u64,
 }
 
-impl Stage {
+impl SchedulerHarness {
     fn new() -> Self {
-        Stage {
+        SchedulerHarness {
             snapshot: Snapshot::default(),
             queue: SchedulingQueue::new(QueueConfig::default()),
             profile: Profile::default(),
             algorithm: Algorithm::default(),
-            chance: Stream::new(1, Slot(0), Purpose::named("scheduler-tie")),
+            rng: Stream::new(1, Slot(0), Purpose::named("scheduler-tie")),
             now: SimTime::ZERO,
             nodes: BTreeMap::new(),
             pods: BTreeMap::new(),
@@ -88,36 +94,36 @@ impl Stage {
         }
     }
 
-    fn step(&mut self, step: &Step) {
+    fn step(&mut self, step: &SchedulerOp) {
         match step {
-            Step::Node { name, zone, cpu, pods } => self.node(*name, *zone, *cpu, *pods),
-            Step::NodeGone(name) => {
+            SchedulerOp::Node { name, zone, cpu, pods } => self.node(*name, *zone, *cpu, *pods),
+            SchedulerOp::DeleteNode(name) => {
                 if let Some(node) = self.nodes.remove(&format!("n{name}")) {
                     self.snapshot.remove_node(&node.metadata.name);
-                    self.tell(&ClusterEvent::NodeDeleted(node));
+                    self.notify_queue(&ClusterEvent::NodeDeleted(node));
                 }
             }
-            Step::Pod { app, cpu, port } => self.pod(*app, *cpu, *port),
-            Step::PodGone(index) => {
+            SchedulerOp::Pod { app, cpu, port } => self.pod(*app, *cpu, *port),
+            SchedulerOp::DeletePod(index) => {
                 if let Some(uid) = self.uid(*index) {
                     self.pods.remove(&uid);
                     self.queue.remove(Uid::new(uid));
-                    self.leave(Uid::new(uid));
+                    self.remove_pod(Uid::new(uid));
                 }
             }
-            Step::Terminate(index) => {
+            SchedulerOp::Terminate(index) => {
                 let uid = self.uid(*index);
-                if let Some(known) = uid.and_then(|uid| self.pods.get_mut(&uid))
-                    && known.node.is_some()
+                if let Some(entry) = uid.and_then(|uid| self.pods.get_mut(&uid))
+                    && entry.node.is_some()
                 {
-                    let mut pod = Pod::clone(&known.pod);
+                    let mut pod = Pod::clone(&entry.pod);
                     pod.metadata.deletion_timestamp = Some(prova::api::Time::default());
-                    known.pod = Arc::new(pod);
-                    self.snapshot.set_pod(Arc::clone(&known.pod));
+                    entry.pod = Arc::new(pod);
+                    self.snapshot.set_pod(Arc::clone(&entry.pod));
                 }
             }
-            Step::Cycle { refused } => drop(self.cycle(*refused)),
-            Step::Wait(secs) => {
+            SchedulerOp::Cycle { refused } => drop(self.cycle(*refused)),
+            SchedulerOp::Wait(secs) => {
                 self.now += Span::secs(*secs);
                 self.queue.flush(self.now);
             }
@@ -135,7 +141,7 @@ impl Stage {
         let zone = format!("z{zone}");
         let labels = [(LABEL_HOSTNAME, name.as_str()), (LABEL_ZONE, zone.as_str())];
         node.metadata.labels = labels.into_iter().collect();
-        // A node never shrinks below what is promised: that would be nobody's decision.
+        // Never shrink a node below its requests: that overcommit would not be the scheduler's fault.
         let (used, count) = self.used(&name);
         let amount = |n: i64| Quantity::from_milli(n);
         node.status.allocatable.insert("cpu".into(), amount(cpu.max(used)));
@@ -144,13 +150,13 @@ impl Stage {
         let node = Arc::new(node);
         let old = self.nodes.insert(name, Arc::clone(&node));
         self.snapshot.set_node(Arc::clone(&node));
-        self.tell(&ClusterEvent::Node { old, new: node });
+        self.notify_queue(&ClusterEvent::Node { old, new: node });
     }
 
     /// CPU and number of the pods that the model has on a node.
     fn used(&self, name: &str) -> (i64, usize) {
-        let here = self.pods.values().filter(|known| known.node.as_deref() == Some(name));
-        here.fold((0, 0), |(cpu, count), known| (cpu + known.cpu, count + 1))
+        let here = self.pods.values().filter(|entry| entry.node.as_deref() == Some(name));
+        here.fold((0, 0), |(cpu, count), entry| (cpu + entry.cpu, count + 1))
     }
 
     fn pod(&mut self, app: u8, cpu: i64, port: bool) {
@@ -172,20 +178,20 @@ impl Stage {
             ..ObjectMeta::named("default", format!("p{uid}"))
         };
         let pod = Arc::new(Pod { metadata, spec: spec.into(), ..Pod::default() });
-        self.pods.insert(uid, Known { pod: Arc::clone(&pod), cpu, node: None });
+        self.pods.insert(uid, ModelPod { pod: Arc::clone(&pod), cpu, node: None });
         self.queue.add(Arc::new(PodInfo::of(pod)), self.now);
     }
 
-    fn tell(&mut self, event: &ClusterEvent) {
+    fn notify_queue(&mut self, event: &ClusterEvent) {
         self.queue.on_event(event, &self.profile, self.now);
     }
 
-    fn leave(&mut self, uid: Uid) {
+    fn remove_pod(&mut self, uid: Uid) {
         let info = self.snapshot.pod(uid).cloned();
         if self.snapshot.remove_pod(uid)
             && let Some(info) = info
         {
-            self.tell(&ClusterEvent::PodDeleted(info));
+            self.notify_queue(&ClusterEvent::PodDeleted(info));
         }
     }
 
@@ -193,26 +199,26 @@ impl Stage {
     fn cycle(&mut self, refused: bool) -> Option<u64> {
         let info = self.queue.pop()?;
         let uid = info.pod.metadata.uid;
-        let chance = &mut self.chance;
-        match self.algorithm.schedule(&self.profile, &info, &mut self.snapshot, || chance) {
+        let rng = &mut self.rng;
+        match self.algorithm.schedule(&self.profile, &info, &mut self.snapshot, || rng) {
             ScheduleResult::Node(id) => {
                 let name = self.snapshot.node(id).name.clone();
                 self.snapshot.assume(Arc::clone(&info), id);
                 self.queue.decided(uid);
                 if refused {
-                    self.leave(uid);
-                    let nobody = PluginSet::default();
-                    self.queue.give_back(uid, nobody, &self.profile, self.now);
+                    self.remove_pod(uid);
+                    let no_plugins = PluginSet::default();
+                    self.queue.give_back(uid, no_plugins, &self.profile, self.now);
                 } else {
                     let mut pod = Pod::clone(&info.pod);
                     pod.spec.node_name = name.clone();
                     let pod = Arc::new(pod);
                     self.queue.remove(uid);
                     self.snapshot.set_pod(Arc::clone(&pod));
-                    let known = self.pods.get_mut(&uid.bits()).expect("only known pods are tried");
-                    known.node = Some(name.to_string());
-                    known.pod = Arc::clone(&pod);
-                    self.tell(&ClusterEvent::PodAdded(pod));
+                    let entry = self.pods.get_mut(&uid.bits()).expect("only known pods are tried");
+                    entry.node = Some(name.to_string());
+                    entry.pod = Arc::clone(&pod);
+                    self.notify_queue(&ClusterEvent::PodAdded(pod));
                 }
             }
             ScheduleResult::NoNodes => {
@@ -235,16 +241,16 @@ impl Stage {
             assert!(cpu <= list["cpu"].milli_value(), "{name}: CPU is overcommitted");
             let allowed = usize::try_from(list["pods"].value()).expect("a small number");
             assert!(count <= allowed, "{name}: too many pods");
-            let with_port = self.pods.values().filter(|known| {
-                known.node.as_deref() == Some(name)
-                    && known.pod.spec.containers.iter().any(|c| !c.ports.is_empty())
+            let with_port = self.pods.values().filter(|entry| {
+                entry.node.as_deref() == Some(name)
+                    && entry.pod.spec.containers.iter().any(|c| !c.ports.is_empty())
             });
             assert!(with_port.count() <= 1, "{name}: a host port is taken twice");
         }
     }
 
     fn check_queue(&self) {
-        let waiting = self.pods.iter().filter(|(_, known)| known.node.is_none());
+        let waiting = self.pods.iter().filter(|(_, entry)| entry.node.is_none());
         let mut count = 0;
         for (uid, _) in waiting {
             assert!(self.queue.contains(Uid::new(*uid)), "pod {uid} is lost");
@@ -267,9 +273,9 @@ impl Stage {
             got.insert(name, pods);
         }
         let mut want: BTreeMap<String, u32> = BTreeMap::new();
-        for known in self.pods.values() {
-            let node = known.node.as_ref().and_then(|name| self.nodes.get(name));
-            let meta = &known.pod.metadata;
+        for entry in self.pods.values() {
+            let node = entry.node.as_ref().and_then(|name| self.nodes.get(name));
+            let meta = &entry.pod.metadata;
             if let Some(node) = node
                 && meta.labels.contains_all(&labels)
                 && !meta.is_terminating()
@@ -285,35 +291,35 @@ impl Stage {
 proptest! {
     #[test]
     fn a_node_is_never_overcommitted_and_the_counts_are_true(steps in vec(step(), 1..200)) {
-        let mut stage = Stage::new();
+        let mut harness = SchedulerHarness::new();
         for step in &steps {
-            stage.step(step);
-            stage.check_nodes();
-            stage.check_counts();
+            harness.step(step);
+            harness.check_nodes();
+            harness.check_counts();
         }
     }
 
     #[test]
     fn the_queue_loses_no_pod(steps in vec(step(), 1..200)) {
-        let mut stage = Stage::new();
+        let mut harness = SchedulerHarness::new();
         for step in &steps {
-            stage.step(step);
-            stage.check_queue();
+            harness.step(step);
+            harness.check_queue();
         }
-        // Whoever still waits is tried again within five and a half minutes, come what may.
-        let waiting: Vec<u64> = stage.pods.iter()
-            .filter(|(_, known)| known.node.is_none())
+        // Every pending pod is retried within 5.5 minutes.
+        let waiting: Vec<u64> = harness.pods.iter()
+            .filter(|(_, entry)| entry.node.is_none())
             .map(|(uid, _)| *uid)
             .collect();
-        let end = stage.now + Span::secs(331);
+        let end = harness.now + Span::secs(331);
         let mut tried = std::collections::BTreeSet::new();
-        while stage.now < end {
+        while harness.now < end {
             for _ in 0..200 {
-                let Some(uid) = stage.cycle(false) else { break };
+                let Some(uid) = harness.cycle(false) else { break };
                 tried.insert(uid);
             }
-            stage.now += Span::secs(1);
-            stage.queue.flush(stage.now);
+            harness.now += Span::secs(1);
+            harness.queue.flush(harness.now);
         }
         for uid in waiting {
             prop_assert!(tried.contains(&uid), "pod {} was never tried again", uid);
@@ -322,11 +328,11 @@ proptest! {
 
     #[test]
     fn the_next_flush_is_never_missed(steps in vec(step(), 1..100)) {
-        let mut stage = Stage::new();
+        let mut harness = SchedulerHarness::new();
         for step in &steps {
-            stage.step(step);
-            let sizes = stage.queue.sizes();
-            let due = stage.queue.next_flush(stage.now);
+            harness.step(step);
+            let sizes = harness.queue.sizes();
+            let due = harness.queue.next_flush(harness.now);
             prop_assert_eq!(due.is_some(), sizes.backoff + sizes.unschedulable > 0);
         }
     }

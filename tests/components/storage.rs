@@ -1,4 +1,4 @@
-//! A whole cluster with claims: who gets which volume, and where a disk is when its machine dies.
+//! Whole-cluster storage tests: volume binding, and attachment after a node failure.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -37,7 +37,7 @@ fn database(class: Option<&str>) -> Object {
     object(Kind::StatefulSet, json!({"metadata": metadata, "spec": spec}))
 }
 
-fn types(sim: &mut Sim<Cluster>, command: KubectlCommand) {
+fn run_kubectl(sim: &mut Sim<Cluster>, command: KubectlCommand) {
     let kubectl = sim.world().directory().slot(ActorRole::Kubectl);
     sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
 }
@@ -47,38 +47,38 @@ fn cluster(objects: Vec<Object>) -> Sim<Cluster> {
     let mut sim = build(&ClusterSpec::with_workers(3), 1).unwrap();
     sim.boot();
     sim.run_for(Span::secs(6));
-    types(&mut sim, KubectlCommand::Apply(objects));
+    run_kubectl(&mut sim, KubectlCommand::Apply(objects));
     sim.run_for(Span::secs(40));
     sim
 }
 
-fn all<R: Resource>(sim: &Sim<Cluster>) -> Vec<R> {
-    sim.world().stored(R::KIND).iter().filter_map(R::of).map(|own| R::clone(own)).collect()
+fn list<R: Resource>(sim: &Sim<Cluster>) -> Vec<R> {
+    sim.world().stored(R::KIND).iter().filter_map(R::of).map(|object| R::clone(object)).collect()
 }
 
-/// Where the database runs and is ready.
-fn home(sim: &Sim<Cluster>) -> Option<Str> {
-    let pods = all::<Pod>(sim).into_iter().filter(|pod| pod.metadata.name == "db-0");
+/// The node of the database pod, if it is ready.
+fn database_node(sim: &Sim<Cluster>) -> Option<Str> {
+    let pods = list::<Pod>(sim).into_iter().filter(|pod| pod.metadata.name == "db-0");
     pods.filter(|pod| pod.is_ready()).map(|pod| pod.spec.node_name.clone()).next()
 }
 
-fn told(sim: &Sim<Cluster>, part: &str) -> bool {
-    all::<Event>(sim).iter().any(|event| event.message.contains(part))
+fn has_event(sim: &Sim<Cluster>, part: &str) -> bool {
+    list::<Event>(sim).iter().any(|event| event.message.contains(part))
 }
 
-fn dies(sim: &mut Sim<Cluster>, node: &str) {
+fn crash_node(sim: &mut Sim<Cluster>, node: &str) {
     let slots = sim.world().directory().machine(node).unwrap().slots.clone();
     slots.into_iter().for_each(|slot| sim.crash(slot));
 }
 
 #[test]
-fn a_claim_without_a_class_gets_a_folder_of_its_pods_machine() {
+fn claim_without_a_class_gets_a_local_volume() {
     let sim = cluster(vec![database(None)]);
-    let node = home(&sim).expect("the database runs");
-    let claims = all::<PersistentVolumeClaim>(&sim);
+    let node = database_node(&sim).expect("the database runs");
+    let claims = list::<PersistentVolumeClaim>(&sim);
     assert!(claims[0].is_bound());
     assert_eq!(claims[0].class(), "standard");
-    let volumes = all::<PersistentVolume>(&sim);
+    let volumes = list::<PersistentVolume>(&sim);
     let near = |name: &str| {
         let labels = [("kubernetes.io/hostname", name)].into_iter().collect();
         volumes[0].is_near(name, &labels)
@@ -89,30 +89,33 @@ fn a_claim_without_a_class_gets_a_folder_of_its_pods_machine() {
 #[test]
 fn a_class_that_is_not_there_leaves_its_pod_pending() {
     let sim = cluster(vec![database(Some("gp2"))]);
-    assert_eq!(home(&sim), None);
-    assert!(told(&sim, "storageclass.storage.k8s.io \"gp2\" not found"));
-    assert!(told(&sim, "pod has unbound immediate PersistentVolumeClaims"));
+    assert_eq!(database_node(&sim), None);
+    assert!(has_event(&sim, "storageclass.storage.k8s.io \"gp2\" not found"));
+    assert!(has_event(&sim, "pod has unbound immediate PersistentVolumeClaims"));
 }
 
 #[test]
-fn a_dead_machine_keeps_its_disk_for_six_minutes_unless_it_is_given_up() {
+fn volume_detaches_after_six_minutes_or_an_out_of_service_taint() {
     let disk = || vec![class("disk.example.com", "WaitForFirstConsumer"), database(Some("own"))];
     let mut sim = cluster(disk());
-    let first = home(&sim).expect("the database runs");
-    dies(&mut sim, &first);
+    let first = database_node(&sim).expect("the database runs");
+    crash_node(&mut sim, &first);
     sim.run_for(Span::mins(2));
     let key = ObjectKey::new("default", "db-0");
-    types(&mut sim, KubectlCommand::Delete { kind: Kind::Pod, key, grace_period_seconds: Some(0) });
+    run_kubectl(
+        &mut sim,
+        KubectlCommand::Delete { kind: Kind::Pod, key, grace_period_seconds: Some(0) },
+    );
     sim.run_for(Span::secs(345));
-    assert_eq!(home(&sim), None);
-    assert!(told(&sim, "Multi-Attach error for volume"));
+    assert_eq!(database_node(&sim), None);
+    assert!(has_event(&sim, "Multi-Attach error for volume"));
     sim.run_for(Span::secs(180));
-    let second = home(&sim).expect("the disk has come");
+    let second = database_node(&sim).expect("the disk has come");
     assert_ne!(second, first);
-    let attached = all::<VolumeAttachment>(&sim);
+    let attached = list::<VolumeAttachment>(&sim);
     assert_eq!((attached.len(), &attached[0].spec.node_name), (1, &second));
 
-    dies(&mut sim, &second);
+    crash_node(&mut sim, &second);
     sim.run_for(Span::mins(2));
     let taint = Taint {
         key: "node.kubernetes.io/out-of-service".into(),
@@ -120,12 +123,12 @@ fn a_dead_machine_keeps_its_disk_for_six_minutes_unless_it_is_given_up() {
         effect: TaintEffect::NoExecute,
         time_added: None,
     };
-    types(&mut sim, KubectlCommand::Taint { node: second, taint, on: true });
+    run_kubectl(&mut sim, KubectlCommand::Taint { node: second, taint, on: true });
     sim.run_for(Span::secs(60));
-    assert!(home(&sim).is_some(), "nobody waits for a machine that is out of service");
+    assert!(database_node(&sim).is_some(), "nobody waits for a machine that is out of service");
 }
 
-/// How often a program was ended that writes a gigabyte into a folder in memory.
+/// The restart count of a container that writes 1 GiB to a memory-backed emptyDir.
 fn restarts(size_limit: Option<&str>) -> i32 {
     let cache = json!({"name": "cache", "emptyDir": {"medium": "Memory", "sizeLimit": size_limit}});
     let container = json!({"name": "web", "image": "web:1",
@@ -135,7 +138,7 @@ fn restarts(size_limit: Option<&str>) -> i32 {
     let metadata = json!({"name": "web", "namespace": "default"});
     let mut sim = cluster(vec![object(Kind::Pod, json!({"metadata": metadata, "spec": spec}))]);
     let web = |sim: &Sim<Cluster>| {
-        let mut pods = all::<Pod>(sim).into_iter();
+        let mut pods = list::<Pod>(sim).into_iter();
         pods.rfind(|pod| pod.metadata.name == "web").expect("the pod is there")
     };
     let runtime = sim.world().runtime_of(&web(&sim).spec.node_name).expect("it runs");
@@ -147,7 +150,7 @@ fn restarts(size_limit: Option<&str>) -> i32 {
 }
 
 #[test]
-fn what_lies_in_memory_ends_its_program_again_and_again_unless_the_folder_is_small() {
+fn memory_empty_dir_causes_oom_restarts_without_a_size_limit() {
     assert!(restarts(None) >= 3);
     assert_eq!(restarts(Some("64Mi")), 0);
 }

@@ -1,6 +1,6 @@
-//! The laws of the work queue, against a model that is too simple to be wrong.
+//! Property tests of the work queue against a simple reference model.
 //!
-//! Source of the laws: kubernetes/client-go:util/workqueue (package documentation).
+//! Source: kubernetes/client-go:util/workqueue (package documentation).
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -8,7 +8,6 @@ use proptest::prelude::*;
 use prova::client::{RetryLimit, WorkQueue, requeue_delay};
 use prova::kernel::{SimTime, Span};
 
-/// What a controller can do to its queue.
 #[derive(Clone, Debug)]
 enum Op {
     Add(u8),
@@ -16,9 +15,9 @@ enum Op {
     AddRateLimited(u8),
     Forget(u8),
     Get,
-    /// Ends the work on the n-th key in hand.
+    /// Marks the n-th key being processed as done.
     Done(usize),
-    Pass(u64),
+    Advance(u64),
 }
 
 fn op() -> impl Strategy<Value = Op> {
@@ -29,26 +28,25 @@ fn op() -> impl Strategy<Value = Op> {
         1 => (0u8..6).prop_map(Op::Forget),
         5 => Just(Op::Get),
         4 => (0usize..4).prop_map(Op::Done),
-        2 => (0u64..60).prop_map(Op::Pass),
+        2 => (0u64..60).prop_map(Op::Advance),
     ]
 }
 
-/// The queue as one would explain it: a line, those in hand, those to come again, alarm clocks.
 #[derive(Default)]
-struct Model {
-    line: VecDeque<u8>,
-    in_hand: Vec<u8>,
-    again: BTreeSet<u8>,
-    clocks: BTreeMap<u8, (SimTime, usize)>,
-    set: usize,
+struct QueueModel {
+    queue: VecDeque<u8>,
+    processing: Vec<u8>,
+    dirty: BTreeSet<u8>,
+    timers: BTreeMap<u8, (SimTime, usize)>,
+    sequence: usize,
 }
 
-impl Model {
+impl QueueModel {
     fn add(&mut self, key: u8) {
-        if self.in_hand.contains(&key) {
-            self.again.insert(key);
-        } else if !self.line.contains(&key) {
-            self.line.push_back(key);
+        if self.processing.contains(&key) {
+            self.dirty.insert(key);
+        } else if !self.queue.contains(&key) {
+            self.queue.push_back(key);
         }
     }
 
@@ -57,38 +55,38 @@ impl Model {
             return self.add(key);
         }
         let at = now + delay;
-        if self.clocks.get(&key).is_none_or(|(known, _)| at < *known) {
-            self.set += 1;
-            self.clocks.insert(key, (at, self.set));
+        if self.timers.get(&key).is_none_or(|(deadline, _)| at < *deadline) {
+            self.sequence += 1;
+            self.timers.insert(key, (at, self.sequence));
         }
     }
 
-    fn ring(&mut self, now: SimTime) {
+    fn fire_timers(&mut self, now: SimTime) {
         let mut due: Vec<(SimTime, usize, u8)> = self
-            .clocks
+            .timers
             .iter()
             .filter(|(_, (at, _))| *at <= now)
-            .map(|(key, (at, set))| (*at, *set, *key))
+            .map(|(key, (at, sequence))| (*at, *sequence, *key))
             .collect();
         due.sort_unstable();
         for (_, _, key) in due {
-            self.clocks.remove(&key);
+            self.timers.remove(&key);
             self.add(key);
         }
     }
 
     fn get(&mut self, now: SimTime) -> Option<u8> {
-        self.ring(now);
-        let key = self.line.pop_front()?;
-        assert!(!self.in_hand.contains(&key), "no key is worked on twice at once");
-        self.in_hand.push(key);
+        self.fire_timers(now);
+        let key = self.queue.pop_front()?;
+        assert!(!self.processing.contains(&key), "no key is worked on twice at once");
+        self.processing.push(key);
         Some(key)
     }
 
-    fn done(&mut self, place: usize) -> Option<u8> {
-        let key = (place < self.in_hand.len()).then(|| self.in_hand.remove(place))?;
-        if self.again.remove(&key) {
-            self.line.push_back(key);
+    fn done(&mut self, index: usize) -> Option<u8> {
+        let key = (index < self.processing.len()).then(|| self.processing.remove(index))?;
+        if self.dirty.remove(&key) {
+            self.queue.push_back(key);
         }
         Some(key)
     }
@@ -96,9 +94,9 @@ impl Model {
 
 proptest! {
     #[test]
-    fn the_queue_does_what_the_model_does(ops in prop::collection::vec(op(), 0..200)) {
+    fn queue_matches_the_model(ops in prop::collection::vec(op(), 0..200)) {
         let mut queue: WorkQueue<u8> = WorkQueue::default();
-        let mut model = Model::default();
+        let mut model = QueueModel::default();
         let mut now = SimTime::ZERO;
         for op in ops {
             match op {
@@ -119,65 +117,65 @@ proptest! {
                     prop_assert_eq!(queue.num_requeues(&key), 0);
                 }
                 Op::Get => prop_assert_eq!(queue.get(now), model.get(now)),
-                Op::Done(place) => {
-                    if let Some(key) = model.done(place) {
+                Op::Done(index) => {
+                    if let Some(key) = model.done(index) {
                         queue.done(&key);
                     }
                 }
-                Op::Pass(ms) => now += Span::millis(ms),
+                Op::Advance(ms) => now += Span::millis(ms),
             }
-            prop_assert_eq!(queue.len(), model.line.len());
-            let due = model.clocks.values().map(|(at, _)| *at).min();
+            prop_assert_eq!(queue.len(), model.queue.len());
+            let due = model.timers.values().map(|(at, _)| *at).min();
             prop_assert_eq!(queue.next_due(), due);
         }
     }
 
     #[test]
-    fn nothing_is_lost(ops in prop::collection::vec(op(), 0..100)) {
+    fn no_key_is_lost(ops in prop::collection::vec(op(), 0..100)) {
         let mut queue: WorkQueue<u8> = WorkQueue::default();
         let mut now = SimTime::ZERO;
-        let mut wanted = BTreeSet::new();
-        let mut in_hand: Vec<u8> = Vec::new();
+        let mut pending = BTreeSet::new();
+        let mut processing: Vec<u8> = Vec::new();
         for op in ops {
             match op {
                 Op::Add(key) => {
                     queue.add(key);
-                    wanted.insert(key);
+                    pending.insert(key);
                 }
                 Op::AddAfter(key, ms) => {
                     queue.add_after(key, Span::millis(ms), now);
-                    wanted.insert(key);
+                    pending.insert(key);
                 }
                 Op::AddRateLimited(key) => {
                     queue.add_rate_limited(key, now);
-                    wanted.insert(key);
+                    pending.insert(key);
                 }
                 Op::Forget(key) => queue.forget(&key),
                 Op::Get => {
                     if let Some(key) = queue.get(now) {
-                        wanted.remove(&key);
-                        in_hand.push(key);
+                        pending.remove(&key);
+                        processing.push(key);
                     }
                 }
-                Op::Done(place) if place < in_hand.len() => queue.done(&in_hand.remove(place)),
+                Op::Done(index) if index < processing.len() => queue.done(&processing.remove(index)),
                 Op::Done(_) => {}
-                Op::Pass(ms) => now += Span::millis(ms),
+                Op::Advance(ms) => now += Span::millis(ms),
             }
         }
-        for key in in_hand {
+        for key in processing {
             queue.done(&key);
         }
         now += Span::hours(1);
         while let Some(key) = queue.get(now) {
-            wanted.remove(&key);
+            pending.remove(&key);
             queue.done(&key);
         }
-        prop_assert!(wanted.is_empty(), "lost: {:?}", wanted);
+        prop_assert!(pending.is_empty(), "lost: {:?}", pending);
         prop_assert!(queue.is_idle());
     }
 
     #[test]
-    fn a_key_that_keeps_failing_waits_ever_longer_up_to_the_cap(
+    fn backoff_grows_up_to_the_maximum(
         base in 1u64..100, max in 100u64..1_000_000, failures in 1u32..100,
     ) {
         let limit = RetryLimit {
@@ -200,18 +198,18 @@ proptest! {
     }
 
     #[test]
-    fn all_keys_together_keep_to_the_bucket(keys in prop::collection::vec(any::<u16>(), 1..300)) {
+    fn token_bucket_limits_all_keys_together(keys in prop::collection::vec(any::<u16>(), 1..300)) {
         let mut queue: WorkQueue<u16> = WorkQueue::default();
-        for (place, key) in (0u64..).zip(&keys) {
+        for (index, key) in (0u64..).zip(&keys) {
             let delay = queue.add_rate_limited(*key, SimTime::ZERO);
-            let bucket = Span::millis(100 * place.saturating_sub(99));
-            prop_assert!(delay >= bucket, "the {place}th of them waits {delay}");
+            let bucket = Span::millis(100 * index.saturating_sub(99));
+            prop_assert!(delay >= bucket, "the {index}th of them waits {delay}");
         }
     }
 }
 
 #[test]
-fn n_adds_before_a_get_give_one_get() {
+fn duplicate_adds_are_merged() {
     let mut queue: WorkQueue<&str> = WorkQueue::default();
     for _ in 0..5 {
         queue.add("web");
@@ -221,7 +219,7 @@ fn n_adds_before_a_get_give_one_get() {
 }
 
 #[test]
-fn a_key_added_while_it_is_worked_on_comes_again_after_done() {
+fn key_added_during_processing_is_requeued_after_done() {
     let mut queue: WorkQueue<&str> = WorkQueue::default();
     queue.add("web");
     assert_eq!(queue.get(SimTime::ZERO), Some("web"));

@@ -1,5 +1,5 @@
-//! Every exercise does what an exercise must, on a few seeds (`prova learn --verify` takes more),
-//! and every chapter and quiz can be read.
+//! Verifies every exercise on a few seeds (`prova learn --verify` uses more), and parses every chapter and
+//! quiz.
 
 use crate::side_by_side;
 
@@ -10,13 +10,14 @@ use prova::texts::Lang;
 const SEEDS: u64 = 3;
 
 #[test]
-fn every_exercise_does_what_an_exercise_must() {
+fn every_exercise_passes_verification() {
     let ids = embedded_assets::exercise_ids();
     assert!(!ids.is_empty());
-    // That no two ask the same is for `prova learn --verify` to see.
-    let wrong =
-        side_by_side::each(&ids, |id| exercise_author_checks::verify(&[id], SEEDS, Lang::Tr))
-            .concat();
+    // Only `prova learn --verify` checks for duplicate exercises.
+    let wrong = side_by_side::parallel_map(&ids, |id| {
+        exercise_author_checks::verify(&[id], SEEDS, Lang::Tr)
+    })
+    .concat();
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 

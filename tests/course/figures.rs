@@ -1,4 +1,4 @@
-//! The book's live figures: every chapter has one, a break shows in it, and requests are bounded.
+//! The book's live figures: every chapter has one, faults are visible, and requests are bounded.
 
 use std::path::Path;
 
@@ -8,35 +8,34 @@ use prova::book::source_loader::BookSources;
 use prova::figures::Figures;
 use serde_json::{Value, json};
 
-fn shelf() -> BookSources {
+fn load_book() -> BookSources {
     BookSources::read(Path::new(env!("CARGO_MANIFEST_DIR")))
 }
 
-fn figure(shelf: &BookSources, id: &str) -> LiveFigureSpec {
-    shelf
+fn figure(sources: &BookSources, id: &str) -> LiveFigureSpec {
+    sources
         .stages
         .iter()
-        .flat_map(|(_, one)| &one.figures)
-        .find(|one| one.id == id)
+        .flat_map(|(_, entry)| &entry.figures)
+        .find(|entry| entry.id == id)
         .expect(id)
         .clone()
 }
 
-/// A figure as its page plays it.
-struct Page {
+struct FigurePage {
     figures: Figures,
     request: Value,
 }
 
-impl Page {
-    fn of(figure: &LiveFigureSpec) -> Page {
+impl FigurePage {
+    fn new(figure: &LiveFigureSpec) -> FigurePage {
         let (at, actions) = (figure.still.0.as_millis(), figure.actions());
         let request = json!({ "spec": figure.spec(), "lang": "en", "at": at, "actions": actions });
-        Page { figures: Figures::default(), request }
+        FigurePage { figures: Figures::default(), request }
     }
 
-    /// Presses a button, if one is named, and plays on for so many milliseconds.
-    fn after(&mut self, key: Option<&str>, millis: u64) -> Value {
+    /// Presses the button, if any, and advances by `millis`.
+    fn press_and_advance(&mut self, key: Option<&str>, millis: u64) -> Value {
         self.request["press"] = json!(key);
         let pressed = self.figures.handle(&self.request);
         let at = pressed["at"].as_u64().unwrap_or_else(|| panic!("{key:?}: {pressed}")) + millis;
@@ -48,28 +47,28 @@ impl Page {
     }
 }
 
-fn has(frame: &Value, part: &str, words: &str) -> bool {
-    frame[part].as_str().unwrap_or_else(|| panic!("{frame}")).contains(words)
+fn field_contains(frame: &Value, part: &str, text: &str) -> bool {
+    frame[part].as_str().unwrap_or_else(|| panic!("{frame}")).contains(text)
 }
 
 #[test]
 fn every_chapter_has_a_live_figure_outside_its_folded_answers() {
-    let turkish = shelf();
+    let turkish = load_book();
     for chapters in [turkish.english().chapters, turkish.chapters] {
         assert_eq!(chapters.len(), 18);
         for chapter in chapters {
-            let count = |text: &str| directives(text).filter(|one| one.word == "sekil").count();
-            let answers = directives(&chapter.text).filter(|one| one.word == "yanit");
-            let folded: usize = answers.filter_map(|one| one.body).map(count).sum();
+            let count = |text: &str| directives(text).filter(|entry| entry.word == "sekil").count();
+            let answers = directives(&chapter.text).filter(|entry| entry.word == "yanit");
+            let folded: usize = answers.filter_map(|entry| entry.body).map(count).sum();
             assert!(count(&chapter.text) > folded, "{}", chapter.file);
         }
     }
 }
 
 #[test]
-fn in_every_kind_of_figure_a_break_shows_and_its_repair_ends_it() {
-    let shelf = shelf();
-    // The figure, the button, how long each takes to show, and what the picture then says.
+fn every_figure_kind_shows_a_fault_and_its_repair() {
+    let sources = load_book();
+    // Figure, button, delay, repair label and expected SVG text.
     let cases = [
         ("node-dies", "link:n3", 1_000, "Reconnect n3", ">network cut<"),
         ("kume", "apiserver-1", 1_000, "Start API server", ">stopped<"),
@@ -82,8 +81,8 @@ fn in_every_kind_of_figure_a_break_shows_and_its_repair_ends_it() {
         ("bekciler", "authorization", 0, "İzni geri ver", ">not allowed<"),
         ("bekciler", "admission", 0, "Kotayı kaldır", ">ResourceQuota<"),
     ];
-    for (id, key, millis, repair, shown) in cases {
-        let mut page = Page::of(&figure(&shelf, id));
+    for (id, key, millis, repair, marker) in cases {
+        let mut page = FigurePage::new(&figure(&sources, id));
         // Early moments are cheap to reach.
         match id {
             "olcek" => {
@@ -94,31 +93,37 @@ fn in_every_kind_of_figure_a_break_shows_and_its_repair_ends_it() {
             }
             _ => {}
         }
-        assert!(!has(&page.after(None, 0), "svg", shown), "{id} before {key}");
-        let broken = page.after(Some(key), millis);
-        assert!(has(&broken, "svg", shown), "{id} after {key}: {}", broken["svg"]);
+        assert!(
+            !field_contains(&page.press_and_advance(None, 0), "svg", marker),
+            "{id} before {key}"
+        );
+        let broken = page.press_and_advance(Some(key), millis);
+        assert!(field_contains(&broken, "svg", marker), "{id} after {key}: {}", broken["svg"]);
         let offered = json!({ "key": key, "label": repair, "repairs": true });
         assert!(broken["breaks"].as_array().expect(id).contains(&offered), "{}", broken["breaks"]);
-        assert!(!has(&page.after(Some(key), millis), "svg", shown), "{id} after repairing {key}");
+        assert!(
+            !field_contains(&page.press_and_advance(Some(key), millis), "svg", marker),
+            "{id} after repairing {key}"
+        );
     }
 }
 
 #[test]
 fn a_frame_does_not_depend_on_the_requests_before_it() {
-    let mut page = Page::of(&figure(&shelf(), "secim"));
-    page.after(Some("isolate"), 0);
-    let frame = page.after(Some("leader"), 3_000);
+    let mut page = FigurePage::new(&figure(&load_book(), "secim"));
+    page.press_and_advance(Some("isolate"), 0);
+    let frame = page.press_and_advance(Some("leader"), 3_000);
     let mut earlier = page.request.clone();
     earlier["at"] = json!(20_500);
-    assert!(!has(&page.figures.handle(&earlier), "svg", ">dead<"));
+    assert!(!field_contains(&page.figures.handle(&earlier), "svg", ">dead<"));
     assert_eq!(page.figures.handle(&page.request), frame);
     assert_eq!(Figures::default().handle(&page.request), frame);
     assert_eq!(frame["steps"].as_array().map(Vec::len), Some(2));
 }
 
 #[test]
-fn a_wrong_request_is_answered_with_its_reason() {
-    let good = Page::of(&figure(&shelf(), "kume")).request;
+fn invalid_request_returns_an_error() {
+    let good = FigurePage::new(&figure(&load_book(), "kume")).request;
     let many = vec![(6_000, "heal"); 101];
     let cases = [
         ("/spec/scenario", json!("scale/5000-nodes"), "there is no scenario"),
@@ -134,28 +139,28 @@ fn a_wrong_request_is_answered_with_its_reason() {
         ("/actions", json!(many), "too many changes"),
     ];
     let mut figures = Figures::default();
-    for (place, value, reason) in cases {
+    for (pointer, value, reason) in cases {
         let mut request = good.clone();
-        *request.pointer_mut(place).expect(place) = value;
+        *request.pointer_mut(pointer).expect(pointer) = value;
         assert!(
-            has(&figures.handle(&request), "error", reason),
-            "{place}: {}",
+            field_contains(&figures.handle(&request), "error", reason),
+            "{pointer}: {}",
             figures.handle(&request)
         );
     }
-    assert!(has(&figures.handle(&good), "says", "All is well"));
+    assert!(field_contains(&figures.handle(&good), "says", "All is well"));
 }
 
 #[test]
-fn a_wrong_figure_is_a_fault_at_its_entry() {
-    type Change = fn(&mut LiveFigureSpec);
-    let cases: [(Change, &str); 4] = [
-        (|one| one.run = "nowhere".to_owned(), "nowhere"),
-        (|one| one.kind = "pie".to_owned(), "pie"),
-        (|one| one.still = "3s".parse().expect("a time"), "`from`"),
-        (|one| one.buttons.push("node:n9".to_owned()), "node:n9"),
+fn invalid_figure_is_reported_with_its_line() {
+    type FigureEdit = fn(&mut LiveFigureSpec);
+    let cases: [(FigureEdit, &str); 4] = [
+        (|entry| entry.run = "nowhere".to_owned(), "nowhere"),
+        (|entry| entry.kind = "pie".to_owned(), "pie"),
+        (|entry| entry.still = "3s".parse().expect("a time"), "`from`"),
+        (|entry| entry.buttons.push("node:n9".to_owned()), "node:n9"),
     ];
-    let whole = shelf();
+    let whole = load_book();
     for (change, named) in cases {
         let mut wrong = figure(&whole, "kume");
         change(&mut wrong);
@@ -164,9 +169,10 @@ fn a_wrong_figure_is_a_fault_at_its_entry() {
             ..Default::default()
         };
         let stages = vec![("book/stages/02.ron".to_owned(), stages)];
-        let mut shelf = BookSources { root: whole.root.clone(), stages, ..BookSources::default() };
-        shelf.play();
-        let [fault] = shelf.faults.as_slice() else { panic!("{named}: {:?}", shelf.faults) };
+        let mut sources =
+            BookSources { root: whole.root.clone(), stages, ..BookSources::default() };
+        sources.play();
+        let [fault] = sources.faults.as_slice() else { panic!("{named}: {:?}", sources.faults) };
         assert!(fault.line > 1 && fault.what.contains(named), "{fault}");
     }
 }

@@ -1,5 +1,4 @@
-//! The scenario language is used as it is described: every word appears in a scenario of the
-//! repository, and the template that beginners get loads without a finding.
+//! Every keyword of the scenario language is used by a scenario, and the template loads without diagnostics.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -21,7 +20,8 @@ use prova::texts::Lang;
 /// The text of every scenario that is meant to run.
 fn scenarios() -> String {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios");
-    let files = [folder.join("raft"), folder].into_iter().flat_map(|it| fs::read_dir(it).unwrap());
+    let files =
+        [folder.join("raft"), folder].into_iter().flat_map(|dir| fs::read_dir(dir).unwrap());
     let files = files.map(|entry| entry.unwrap().path());
     let files = files.filter(|path| path.extension().is_some_and(|ending| ending == "ron"));
     files.map(|path| fs::read_to_string(path).unwrap()).collect()
@@ -36,7 +36,7 @@ fn every_word_of_the_language_is_used_by_a_scenario() {
 }
 
 #[test]
-fn the_template_loads_without_a_finding() {
+fn template_loads_without_diagnostics() {
     for lang in [Lang::Tr, Lang::En] {
         let sources = InMemorySources::new().with("t.ron", template(lang));
         let loaded = scenario::load(&["t.ron"], &Overrides::default(), &sources);
@@ -91,7 +91,7 @@ fn a_scenario_of_an_older_version_is_read() {
 }
 
 #[test]
-fn a_setting_of_an_older_version_is_known_or_names_its_heirs() {
+fn old_settings_are_accepted_or_suggest_replacements() {
     for name in sample("settings-0.1.0.txt").lines() {
         let lost = matches!(settings::find(name), Err(SettingLookupError::Unknown(near)) if near.is_empty());
         assert!(!lost, "{name}");
@@ -99,7 +99,7 @@ fn a_setting_of_an_older_version_is_known_or_names_its_heirs() {
 }
 
 #[test]
-fn a_progress_of_an_older_version_is_read_whole() {
+fn old_progress_file_loads_completely() {
     let text = sample("progress-0.1.0.ron");
     let progress = parse("ilerleme.ron", &text).value.unwrap();
     let written = progress.to_text();
@@ -113,7 +113,7 @@ fn a_progress_of_an_older_version_is_read_whole() {
 }
 
 #[test]
-fn the_command_line_wins_over_the_file_and_its_slips_are_shown() {
+fn command_line_overrides_are_applied_and_validated() {
     let sources = InMemorySources::new().with("t.ron", template(Lang::Tr));
     let overrides = Overrides {
         seed: Some(7),
@@ -137,23 +137,22 @@ fn the_command_line_wins_over_the_file_and_its_slips_are_shown() {
 }
 
 #[test]
-fn a_bare_manifest_becomes_a_run_in_which_everything_must_work() {
+fn manifest_without_a_scenario_gets_default_expectations() {
     let manifest =
         template(Lang::Tr).split("inline(r#\"").nth(1).unwrap().split("\"#").next().unwrap();
     let sources = InMemorySources::new().with("web.yaml", manifest);
     let overrides = Overrides { nodes: Some(4), ..Overrides::default() };
     let plan = scenario::load(&["web.yaml"], &overrides, &sources).value.unwrap();
-    let words: Vec<&str> = plan.expect.iter().map(|demand| demand.value.word()).collect();
+    let words: Vec<&str> = plan.expect.iter().map(|expectation| expectation.value.word()).collect();
     assert_eq!(words, ["settles", "settles"]);
     assert_eq!(plan.cluster.nodes.iter().map(|node| node.name.as_str()).next_back(), Some("n4"));
 }
 
-/// Every file that a learner reads.
-fn read_by_learners(folder: &Path, found: &mut Vec<(String, String)>) {
+fn collect_text_files(folder: &Path, found: &mut Vec<(String, String)>) {
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
-            read_by_learners(&path, found);
+            collect_text_files(&path, found);
         } else if let Ok(text) = fs::read_to_string(&path) {
             found.push((path.display().to_string(), text));
         }
@@ -163,22 +162,22 @@ fn read_by_learners(folder: &Path, found: &mut Vec<(String, String)>) {
 /// Words of the glossary are used, and a common noun takes its suffix without an apostrophe
 /// (podun; but `Pod'un` where the kind is meant, as in a heading).
 #[test]
-fn the_words_are_those_of_the_glossary_and_pods_take_their_suffixes_bare() {
+fn turkish_texts_follow_the_glossary_and_suffix_rules() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut files = Vec::new();
     for folder in ["book/src", "book/quizzes", "scenarios"] {
-        read_by_learners(&root.join(folder), &mut files);
+        collect_text_files(&root.join(folder), &mut files);
     }
     // The file with the diagnostics' own rule names the words that it forbids.
     for folder in ["src/i18n", "src/texts"] {
-        read_by_learners(&root.join(folder), &mut files);
+        collect_text_files(&root.join(folder), &mut files);
     }
     files.retain(|(name, _)| !name.ends_with("i18n/diagnostics/mod.rs"));
     // Quizzes in English.
     files.retain(|(name, _)| !name.contains("/en/"));
     assert!(files.len() > 100, "{}", files.len());
     let banned = ["konteynır", "replika", "deploy et", "schedule et", "simülasyon", "mevcut durum"];
-    // Words that say something else than is meant, or that nobody says.
+    // Misleading or unidiomatic phrases.
     let odd = [
         "saydırır",
         "sık yapılan bir yanılgı",

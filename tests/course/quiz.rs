@@ -1,4 +1,4 @@
-//! `prova quiz` as a learner meets it: questions, notes, a score, an exit code.
+//! `prova quiz`: questions, notes, score and exit code.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -8,13 +8,13 @@ use std::process::Stdio;
 use prova::course::quiz::{QuizKind, of_chapter};
 
 /// Exit code, stdout and stderr of `prova quiz …` with these lines typed.
-fn prova(words: &[&str], typed: &str) -> (i32, String, String) {
+fn prova(args: &[&str], typed: &str) -> (i32, String, String) {
     let mut command = crate::program::command();
     // A quiz stores its result in the current folder.
-    let place = crate::program::empty_folder();
-    std::fs::create_dir_all(&place).unwrap();
-    command.current_dir(place);
-    command.args(words).env_remove("PROVA_LANG").env_remove("NO_COLOR");
+    let dir = crate::program::empty_folder();
+    std::fs::create_dir_all(&dir).unwrap();
+    command.current_dir(dir);
+    command.args(args).env_remove("PROVA_LANG").env_remove("NO_COLOR");
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
     // The program may end before it has read everything.
@@ -29,23 +29,24 @@ fn right_answers(id: &str) -> String {
     let questions = of_chapter(id).unwrap().value.unwrap();
     let line = |kind: &QuizKind| match kind {
         QuizKind::Choice(choice) => {
-            let numbered = choice.options.iter().enumerate().filter(|(_, one)| one.right);
+            let numbered = choice.options.iter().enumerate().filter(|(_, entry)| entry.right);
             numbered.map(|(at, _)| (at + 1).to_string()).collect::<Vec<_>>().join(",")
         }
         QuizKind::Order(right) => {
             let mut shown = right.clone();
             shown.sort();
-            let place = |word: &String| shown.iter().position(|one| one == word).unwrap() + 1;
-            right.iter().map(|word| place(word).to_string()).collect::<Vec<_>>().join(",")
+            let position =
+                |word: &String| shown.iter().position(|entry| entry == word).unwrap() + 1;
+            right.iter().map(|word| position(word).to_string()).collect::<Vec<_>>().join(",")
         }
         QuizKind::Number(number) => number.is.to_string(),
         QuizKind::Short(accepted) => accepted[0].clone(),
     };
-    questions.iter().map(|one| line(&one.kind) + "\n").collect()
+    questions.iter().map(|entry| line(&entry.kind) + "\n").collect()
 }
 
 #[test]
-fn whoever_answers_everything_right_passes_in_every_chapter() {
+fn correct_answers_pass_the_quiz() {
     for number in ["02", "03", "05", "12", "14", "17"] {
         let (code, out, _) = prova(&["quiz", number], &right_answers(number));
         let all = of_chapter(number).unwrap().value.unwrap().len();
@@ -56,7 +57,7 @@ fn whoever_answers_everything_right_passes_in_every_chapter() {
 }
 
 #[test]
-fn a_wrong_choice_shows_its_note_and_the_end_of_input_is_no_pass() {
+fn wrong_choice_shows_its_note_and_early_eof_fails() {
     let (code, out, _) = prova(&["sinama", "12"], "2\n");
     assert_eq!(code, 1);
     assert!(out.contains("Eski lider kendini lider sanabilir"), "the note: {out}");
@@ -65,7 +66,7 @@ fn a_wrong_choice_shows_its_note_and_the_end_of_input_is_no_pass() {
 }
 
 #[test]
-fn a_chapter_is_found_by_number_and_beginning_and_slips_get_a_hint() {
+fn chapter_is_found_by_number_or_prefix_and_typos_get_a_hint() {
     for name in ["5", "05", "05-istenen", "05-istenen-ve-gozlenen"] {
         let (code, out, _) = prova(&["quiz", name], "");
         assert_eq!((code, out.contains("İstenen ve Gözlenen")), (1, true), "{name}");

@@ -6,10 +6,9 @@ use std::process::Command;
 use prova::book::search::{find, index};
 use prova::book::source_loader::BookSources;
 
-/// The page must be among the first so many.
-const FIRST: usize = 3;
+const TOP_RESULTS: usize = 3;
 
-/// What is typed, and the beginning of the page that is wanted.
+/// Each query with the prefix of the expected page.
 const QUERIES: &[(&str, &str)] = &[
     // Inflected forms.
     ("kümenin haritası", "02-"),
@@ -47,7 +46,7 @@ const QUERIES: &[(&str, &str)] = &[
     ("ad alanı", "10-"),
     ("pod", "03-"),
     ("kim", "06-"),
-    // Without dots and tails.
+    // Without diacritics.
     ("dugum", "02-"),
     ("cogunluk", "17-"),
     ("uzlasma", "12-"),
@@ -59,7 +58,7 @@ const QUERIES: &[(&str, &str)] = &[
     ("kesintisiz degisim", "15-"),
     ("secim zaman asimi", "12-"),
     ("kalici veri", "16-"),
-    // The other language.
+    // English synonyms.
     ("Service", "sozluk"),
     ("servis", "sozluk"),
     ("leader", "12-"),
@@ -76,7 +75,7 @@ const QUERIES: &[(&str, &str)] = &[
     ("etcd", "03-"),
     ("kubectl scale", "ek-kubectl"),
     ("HPA nasıl küçültür", "17-"),
-    // As people ask.
+    // Natural-language questions.
     ("pod neden Pending", "06-"),
     ("CrashLoopBackOff nedir", "07-"),
     ("secret şifreli mi", "10-"),
@@ -87,7 +86,7 @@ const QUERIES: &[(&str, &str)] = &[
     ("node ölünce ne olur", "14-"),
     ("parola nerede durur", "10-"),
     ("kaç üye gerekir", "11-"),
-    // What stands in an error or a manifest.
+    // Terms from errors and manifests.
     ("ImagePullBackOff", "15-"),
     ("OOMKilled", "06-"),
     ("403", "04-"),
@@ -98,7 +97,7 @@ const QUERIES: &[(&str, &str)] = &[
     ("tolerationSeconds", "14-"),
     ("request timed out", "13-"),
     ("CreateContainerConfigError", "10-"),
-    // The words of the notes.
+    // Terms from the course notes.
     ("slave", "02-"),
     ("master node", "02-"),
     ("Podman", "08-"),
@@ -109,7 +108,7 @@ const QUERIES: &[(&str, &str)] = &[
     ("CRI", "08-"),
     ("KDash", "ek-araclar"),
     ("katı tutarlılık", "13-"),
-    // Pictures in words, and what teachers look for.
+    // Analogies, and teachers' queries.
     ("orkestra şefi", "01-"),
     ("telefon rehberi", "09-"),
     ("hemsire", "07-"),
@@ -131,12 +130,12 @@ fn book() -> String {
 fn a_hundred_queries_bring_up_their_pages() {
     let index = book();
     let mut wrong = Vec::new();
-    for (query, wanted) in QUERIES {
+    for (query, expected) in QUERIES {
         let found = find(&index, query);
-        if !found.iter().take(FIRST).any(|page| page.starts_with(wanted)) {
-            let place = found.iter().position(|page| page.starts_with(wanted));
-            let first: Vec<&String> = found.iter().take(FIRST + 2).collect();
-            wrong.push(format!("{query}: {wanted} at {place:?}; first {first:?}"));
+        if !found.iter().take(TOP_RESULTS).any(|page| page.starts_with(expected)) {
+            let rank = found.iter().position(|page| page.starts_with(expected));
+            let first: Vec<&String> = found.iter().take(TOP_RESULTS + 2).collect();
+            wrong.push(format!("{query}: {expected} at {rank:?}; first {first:?}"));
         }
     }
     assert!(wrong.is_empty(), "{} of {}\n{}", wrong.len(), QUERIES.len(), wrong.join("\n"));
@@ -144,7 +143,7 @@ fn a_hundred_queries_bring_up_their_pages() {
 }
 
 #[test]
-fn a_word_that_is_nowhere_finds_nothing() {
+fn unknown_word_has_no_results() {
     let index = book();
     for query in ["", "   ", "?", "zzzyx", "leke zzzyx"] {
         assert_eq!(find(&index, query), Vec::<String>::new(), "{query}");
@@ -154,7 +153,7 @@ fn a_word_that_is_nowhere_finds_nothing() {
 /// The script in the reader's browser finds the same pages in the same order.
 #[test]
 #[ignore = "needs node on this machine: cargo test --test course search -- --ignored"]
-fn the_script_of_the_page_finds_the_same() {
+fn browser_search_matches_the_rust_search() {
     let index = book();
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("arama.json");
     std::fs::write(&file, &index).unwrap();
@@ -168,8 +167,8 @@ fn the_script_of_the_page_finds_the_same() {
     let mut node = Command::new("node");
     node.args(["-e", program]).arg(script).arg(file).arg(serde_json::to_string(&queries).unwrap());
     let output = node.output().unwrap();
-    let said = String::from_utf8(output.stdout).unwrap();
-    let found: Vec<Vec<String>> = serde_json::from_str(&said).expect(&said);
+    let stdout = String::from_utf8(output.stdout).unwrap();
+    let found: Vec<Vec<String>> = serde_json::from_str(&stdout).expect(&stdout);
     for (query, pages) in queries.iter().zip(found) {
         assert_eq!(pages, find(&index, query), "{query}");
     }

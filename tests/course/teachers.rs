@@ -1,4 +1,4 @@
-//! What a teacher does with the program: grades, hidden seeds, a course of one's own, a bug to be found.
+//! Features for teachers: grading, hidden seeds, custom courses and bug switches.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -8,111 +8,121 @@ use prova::course::embedded_assets;
 use serde_json::{Value, json};
 
 const COURSE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/book/own-course");
-const OWN: &str = "21-a-ikinci-kasa";
+const EXERCISE: &str = "21-a-ikinci-kasa";
 
-/// A folder of its own for each test.
-pub(crate) fn place(name: &str) -> PathBuf {
+pub(crate) fn test_dir(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("teachers").join(name);
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).unwrap();
     folder
 }
 
-/// The exit code, and stdout with stderr behind it.
-pub(crate) fn prova(line: &str, more: &[&str], place: &Path) -> (i32, String) {
+/// Returns the exit code, and stdout followed by stderr.
+pub(crate) fn prova(line: &str, more: &[&str], dir: &Path) -> (i32, String) {
     let mut command = crate::program::command();
-    command.args(line.split(' ')).args(more).current_dir(place);
+    command.args(line.split(' ')).args(more).current_dir(dir);
     for name in ["PROVA_LANG", "PROVA_CLASS", "PROVA_COURSE"] {
         command.env_remove(name);
     }
     let output = command.output().unwrap();
-    let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    (output.status.code().unwrap(), said)
+    let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    (output.status.code().unwrap(), printed)
 }
 
-pub(crate) fn put(place: &Path, name: &str, text: &str) {
-    let path = place.join(name);
+pub(crate) fn write_file(dir: &Path, name: &str, text: &str) {
+    let path = dir.join(name);
     std::fs::create_dir_all(path.parent().unwrap()).unwrap();
     std::fs::write(path, text).unwrap();
 }
 
-fn own(file: &str) -> String {
-    std::fs::read_to_string(format!("{COURSE}/scenarios/exercises/{OWN}/{file}")).unwrap()
+fn exercise_file(file: &str) -> String {
+    std::fs::read_to_string(format!("{COURSE}/scenarios/exercises/{EXERCISE}/{file}")).unwrap()
 }
 
 #[test]
-fn a_grade_tells_missing_invalid_failed_and_passed_apart_and_keeps_no_progress() {
-    let place = place("grade");
-    put(&place, "alistirmalar/05-a-fazla-kopya/scenario.ron", "(title: ");
-    for (id, ours, theirs) in [
+fn grading_reports_each_result_without_saving_progress() {
+    let dir = test_dir("grade");
+    write_file(&dir, "alistirmalar/05-a-fazla-kopya/scenario.ron", "(title: ");
+    for (id, source, target) in [
         ("05-b-olay-kayboldu", "solution.ron", "answer.ron"),
         ("05-c-inatci-program", "start.ron", "scenario.ron"),
-        // What a program is said to have played is no program.
+        // A recorded scenario does not count as the program.
         ("05-d-kendi-denetleyicin", "solution.ron", "scenario.ron"),
     ] {
-        let text = embedded_assets::text(&embedded_assets::path_of(id, ours)).unwrap();
-        put(&place, &format!("alistirmalar/{id}/{theirs}"), text);
+        let text = embedded_assets::text(&embedded_assets::path_of(id, source)).unwrap();
+        write_file(&dir, &format!("alistirmalar/{id}/{target}"), text);
     }
-    let (code, said) = prova("learn 05 --once --json", &[], &place);
-    let grade: Value = serde_json::from_str(&said).expect(&said);
+    let (code, printed) = prova("learn 05 --once --json", &[], &dir);
+    let grade: Value = serde_json::from_str(&printed).expect(&printed);
     let results: Vec<&Value> =
-        grade["exercises"].as_array().unwrap().iter().map(|one| &one["result"]).collect();
+        grade["exercises"].as_array().unwrap().iter().map(|exercise| &exercise["result"]).collect();
     assert_eq!(results, ["invalid", "passed", "failed", "missing", "missing"]);
     assert_eq!((code, &grade["passed"], &grade["of"]), (1, &json!(1), &json!(5)));
-    assert!(!place.join(".prova").exists());
-    assert_eq!(prova("learn 05-b --once --json", &[], &place).0, 0);
-    assert_eq!(prova("learn 99 --once --json", &[], &place).0, 2);
+    assert!(!dir.join(".prova").exists());
+    assert_eq!(prova("learn 05-b --once --json", &[], &dir).0, 0);
+    assert_eq!(prova("learn 99 --once --json", &[], &dir).0, 2);
 }
 
 #[test]
-fn a_class_has_seeds_that_its_grade_does_not_name() {
-    let place = place("class");
-    put(&place, &format!("alistirmalar/{OWN}/scenario.ron"), &own("solution.ron"));
-    let (code, said) = prova("learn --once --json --class erik --course", &[COURSE], &place);
-    let grade: Value = serde_json::from_str(&said).expect(&said);
-    let (one, all) = (&grade["exercises"][0], json!({"passed": 20, "of": 20}));
-    assert_eq!((code, &grade["of"]), (0, &json!(1)), "{said}");
-    assert_eq!((&one["seeds"], &one["class_seeds"]), (&all, &all));
-    assert!(!said.contains("erik"), "{said}");
+fn grade_does_not_reveal_the_class_seeds() {
+    let dir = test_dir("class");
+    write_file(
+        &dir,
+        &format!("alistirmalar/{EXERCISE}/scenario.ron"),
+        &exercise_file("solution.ron"),
+    );
+    let (code, printed) = prova("learn --once --json --class erik --course", &[COURSE], &dir);
+    let grade: Value = serde_json::from_str(&printed).expect(&printed);
+    let (exercise, all) = (&grade["exercises"][0], json!({"passed": 20, "of": 20}));
+    assert_eq!((code, &grade["of"]), (0, &json!(1)), "{printed}");
+    assert_eq!((&exercise["seeds"], &exercise["class_seeds"]), (&all, &all));
+    assert!(!printed.contains("erik"), "{printed}");
 }
 
 #[test]
-fn a_course_of_ones_own_is_listed_played_and_verified() {
-    let place = place("own");
-    for (line, says) in [
+fn custom_course_is_listed_run_and_verified() {
+    let dir = test_dir("own");
+    for (line, expected) in [
         ("learn --list --course", "İkinci kasa"),
         ("learn --list --course", "14-b-alarmi-kisalt"),
         ("quiz --course", "21-kantin"),
         ("run kantin --course", "Kantin"),
         ("learn --verify --seeds 2 --course", "1 alıştırma denetlendi"),
     ] {
-        let (code, said) = prova(line, &[COURSE], &place);
-        assert!(code == 0 && said.contains(says), "{line}: {said}");
+        let (code, printed) = prova(line, &[COURSE], &dir);
+        assert!(code == 0 && printed.contains(expected), "{line}: {printed}");
     }
-    assert!(!prova("learn --list", &[], &place).1.contains(OWN));
-    assert_eq!(prova("learn --list --course .", &[], &place).0, 6);
+    assert!(!prova("learn --list", &[], &dir).1.contains(EXERCISE));
+    assert_eq!(prova("learn --list --course .", &[], &dir).0, 6);
 }
 
 #[test]
-fn what_is_wrong_in_a_course_of_ones_own_is_told() {
-    let place = place("wrong");
-    put(&place, "book/src/21-x.md", "# Künyesi yok");
+fn verify_reports_errors_in_a_custom_course() {
+    let dir = test_dir("wrong");
+    write_file(&dir, "book/src/21-x.md", "# Künyesi yok");
     for file in ["exercise.ron", "text.md", "solution.ron"] {
-        put(&place, &format!("scenarios/exercises/{OWN}/{file}"), &own(file));
+        write_file(&dir, &format!("scenarios/exercises/{EXERCISE}/{file}"), &exercise_file(file));
     }
-    put(&place, &format!("scenarios/exercises/{OWN}/start.ron"), &own("solution.ron"));
-    let (code, said) = prova("learn --verify --seeds 1 --course .", &[], &place);
-    assert!(code == 1 && said.contains("21-x.md") && said.contains("dokunulmadan"), "{said}");
+    write_file(
+        &dir,
+        &format!("scenarios/exercises/{EXERCISE}/start.ron"),
+        &exercise_file("solution.ron"),
+    );
+    let (code, printed) = prova("learn --verify --seeds 1 --course .", &[], &dir);
+    assert!(
+        code == 1 && printed.contains("21-x.md") && printed.contains("dokunulmadan"),
+        "{printed}"
+    );
 }
 
 #[test]
-fn a_bug_is_found_and_its_night_shrunk_to_the_step_that_wakes_it() {
-    let place = place("shrink");
-    let (code, said) = prova("sweep two-managers --seeds 1..2 --shrink", &[], &place);
-    assert!(code == 0 && !said.contains("karşı örnek"), "{said}");
+fn sweep_shrinks_a_bug_to_its_triggering_step() {
+    let dir = test_dir("shrink");
+    let (code, printed) = prova("sweep two-managers --seeds 1..2 --shrink", &[], &dir);
+    assert!(code == 0 && !printed.contains("karşı örnek"), "{printed}");
     let line = "sweep two-managers --seeds 1..2 --bug no-leader-election --shrink";
-    let (code, said) = prova(line, &["--json", "--measure", "pods-created"], &place);
-    let sweep: Value = serde_json::from_str(&said).expect(&said);
+    let (code, printed) = prova(line, &["--json", "--measure", "pods-created"], &dir);
+    let sweep: Value = serde_json::from_str(&printed).expect(&printed);
     let needed = json!([r#"(at: "1m40s", do: scale("deployment/frontend", 6))"#]);
     assert_eq!((code, &sweep["shrunk"]["steps"]), (1, &needed));
 }

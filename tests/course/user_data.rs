@@ -11,20 +11,20 @@ use crate::program::{command, empty_folder};
 const PROGRESS: &str = ".prova/ilerleme.ron";
 
 fn folders<const N: usize>() -> [PathBuf; N] {
-    [(); N].map(|()| empty_folder()).map(|it| std::fs::create_dir_all(&it).map(|()| it).unwrap())
+    [(); N].map(|()| empty_folder()).map(|dir| std::fs::create_dir_all(&dir).map(|()| dir).unwrap())
 }
 
-/// The exit code, and stdout with stderr behind it.
-fn prova(line: &str, (place, data): (&Path, &Path), input: &str) -> (i32, String) {
+/// Returns the exit code, and stdout followed by stderr.
+fn prova(line: &str, (dir, data): (&Path, &Path), input: &str) -> (i32, String) {
     let mut command = command();
-    command.args(line.split(' ')).current_dir(place).env("XDG_DATA_HOME", data);
+    command.args(line.split(' ')).current_dir(dir).env("XDG_DATA_HOME", data);
     command.env_remove("PROVA_LANG").env_remove("PROVA_CLASS").env_remove("PROVA_COURSE");
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
     let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
     let output = child.wait_with_output().unwrap();
-    let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    (output.status.code().unwrap(), said)
+    let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    (output.status.code().unwrap(), printed)
 }
 
 fn text(path: PathBuf) -> String {
@@ -32,13 +32,13 @@ fn text(path: PathBuf) -> String {
 }
 
 #[test]
-fn a_new_folder_goes_on_with_the_progress_and_the_language_of_the_last() {
+fn new_directory_inherits_progress_and_language() {
     let [first, second, data] = folders();
     prova("learn 02-a --skip", (&first, &data), "");
     prova("quiz 1", (&first, &data), "1\n");
     prova("dashboard --plain", (&first, &data), "enter\nL\n");
-    let (_, said) = prova("dashboard --plain", (&second, &data), "");
-    assert!(said.starts_with("1. Chapter 1") && said.contains("predict"), "{said}");
+    let (_, printed) = prova("dashboard --plain", (&second, &data), "");
+    assert!(printed.starts_with("1. Chapter 1") && printed.contains("predict"), "{printed}");
     assert!(prova("dashboard --plain --lang tr", (&second, &data), "").1.starts_with("1. Bölüm 1"));
     assert!(!second.join(".prova").exists(), "looking writes nothing");
     prova("learn 03-a --skip", (&second, &data), "");
@@ -49,35 +49,35 @@ fn a_new_folder_goes_on_with_the_progress_and_the_language_of_the_last() {
 
 #[test]
 fn grading_neither_seeds_a_students_folder_nor_absorbs_its_progress() {
-    let [own, student, empty, data, students_data] = folders();
-    prova("learn 02-a --skip", (&own, &data), "");
+    let [teacher, student, empty, data, students_data] = folders();
+    prova("learn 02-a --skip", (&teacher, &data), "");
     prova("learn 03-a --skip", (&student, &students_data), "");
     let before = text(data.join("prova/ilerleme.ron"));
-    for place in [&student, &empty] {
-        prova("learn 03-a --once --json", (place, &data), "");
-        prova("learn --list", (place, &data), "");
+    for dir in [&student, &empty] {
+        prova("learn 03-a --once --json", (dir, &data), "");
+        prova("learn --list", (dir, &data), "");
     }
     assert!(before.contains("02-a") && before == text(data.join("prova/ilerleme.ron")));
     assert!(!empty.join(".prova").exists() && !text(student.join(PROGRESS)).contains("02-a"));
 }
 
 #[test]
-fn a_copy_that_cannot_be_used_is_no_error_and_stays() {
-    let [place, data] = folders();
+fn unusable_user_data_is_ignored_and_preserved() {
+    let [dir, data] = folders();
     let (copy, later) = (data.join("prova/ilerleme.ron"), "(version: 2, exercises: {})");
     std::fs::create_dir(data.join("prova")).unwrap();
     std::fs::write(&copy, later).unwrap();
-    assert_eq!(prova("learn 02-a --skip", (&place, &data), "").0, 0);
-    // A file stands where the data folder should be.
-    assert_eq!(prova("learn 03-a --skip", (&place, &copy), "").0, 0);
+    assert_eq!(prova("learn 02-a --skip", (&dir, &data), "").0, 0);
+    // The data directory's path is a file.
+    assert_eq!(prova("learn 03-a --skip", (&dir, &copy), "").0, 0);
     assert_eq!(text(copy), later);
 }
 
 #[test]
 fn a_lesson_is_named_by_its_number_and_an_unknown_one_is_an_error() {
-    let [place, data] = folders();
-    let (code, said) = prova("frame --lesson 16", (&place, &data), "");
-    assert!(code == 0 && said.contains("Bölüm 16"), "{said}");
-    let (code, said) = prova("frame deleted-claim --lesson kalici", (&place, &data), "");
-    assert!(code == 2 && said.contains("16-kalici-veri"), "{said}");
+    let [dir, data] = folders();
+    let (code, printed) = prova("frame --lesson 16", (&dir, &data), "");
+    assert!(code == 0 && printed.contains("Bölüm 16"), "{printed}");
+    let (code, printed) = prova("frame deleted-claim --lesson kalici", (&dir, &data), "");
+    assert!(code == 2 && printed.contains("16-kalici-veri"), "{printed}");
 }

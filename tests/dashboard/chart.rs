@@ -7,7 +7,7 @@ use prova::dashboard::plain_text_renderer::sentences;
 use crate::stage::{English, keys, open, open_text, screen_text};
 
 /// One Deployment under a load that steps up at 60 s and down at 150 s; an autoscaler with these fields.
-fn shop(requests: &str, autoscaler: &str, look: DisplayOptions) -> App {
+fn shop(requests: &str, autoscaler: &str, options: DisplayOptions) -> App {
     let text = format!(
         r##"(
         title: "web",
@@ -44,7 +44,7 @@ spec:
         ],
     )"##
     );
-    open_text(&text, look)
+    open_text(&text, options)
 }
 
 const CPU: &str = "{cpu: 200m}";
@@ -70,23 +70,23 @@ fn assert_in_order(text: &str, parts: &[&str]) {
 
 #[test]
 fn the_formula_names_what_limits_its_result() {
-    let mut app = shop(CPU, QUICK, English::look());
+    let mut app = shop(CPU, QUICK, English::options());
     assert_in_order(&formula_at(&mut app, "145s"), &["ceil(3 pods × CPU", "3 pods. maxReplicas"]);
     assert_in_order(&formula_at(&mut app, "205s"), &["= 1 pod.", "3 pods, the highest", "90 s"]);
     assert_in_order(&formula_at(&mut app, "350s"), &["ceil(1 pod ×", "1 pod, no change"]);
 
     let slow = "maxReplicas: 9\n  behavior: {scaleUp: {policies: [{type: Pods, value: 1, periodSeconds: 60}]}}";
     assert_in_order(
-        &formula_at(&mut shop(CPU, slow, English::look()), "120s"),
+        &formula_at(&mut shop(CPU, slow, English::options()), "120s"),
         &["scale-up policy"],
     );
-    let without = formula_at(&mut shop("{}", QUICK, English::look()), "70s");
+    let without = formula_at(&mut shop("{}", QUICK, English::options()), "70s");
     assert_in_order(&without, &["No calculation", "a container has none"]);
 }
 
 #[test]
-fn a_moment_has_one_chart_however_it_was_reached() {
-    let mut app = shop(CPU, QUICK, English::look());
+fn chart_is_independent_of_seek_history() {
+    let mut app = shop(CPU, QUICK, English::options());
     keys(&mut app, "g 100s enter");
     let first = chart(&mut app);
     keys(&mut app, "g 300s enter g 100s enter");
@@ -97,22 +97,22 @@ fn a_moment_has_one_chart_however_it_was_reached() {
 
 #[test]
 fn why_leads_from_a_pod_to_the_step_that_changed_the_load() {
-    let mut app = shop(CPU, QUICK, English::look());
+    let mut app = shop(CPU, QUICK, English::options());
     keys(&mut app, "g 140s enter w");
     let up =
         ["created", "replicaset/web", "deployment/web", "ceil(", "CPU use", "the load rose from 1"];
-    let said = sentences(&app.screen()).join("\n");
-    assert_in_order(&said, &[&up[..], &["to 12", "the load changed"]].concat());
+    let text = sentences(&app.screen()).join("\n");
+    assert_in_order(&text, &[&up[..], &["to 12", "the load changed"]].concat());
 
-    let mut app = shop(CPU, QUICK, English::look());
+    let mut app = shop(CPU, QUICK, English::options());
     keys(&mut app, "g 330s enter w");
-    let said = sentences(&app.screen()).join("\n");
-    assert_in_order(&said, &["ceil(", "CPU use", "the load fell from 12", "the load changed"]);
+    let text = sentences(&app.screen()).join("\n");
+    assert_in_order(&text, &["ceil(", "CPU use", "the load fell from 12", "the load changed"]);
 }
 
 #[test]
 fn an_external_metric_is_charted_without_a_load() {
-    let mut app = open("scale-to-zero", English::look());
+    let mut app = open("scale-to-zero", English::options());
     keys(&mut app, "9");
     assert_in_order(
         &formula_at(&mut app, "100s"),
@@ -124,7 +124,7 @@ fn an_external_metric_is_charted_without_a_load() {
 
 #[test]
 fn scale_up_opens_with_the_chart_of_its_first_autoscaler() {
-    let mut app = open("scale-up", English::look());
+    let mut app = open("scale-up", English::options());
     keys(&mut app, "g 100s enter");
     app.hush();
     let parts =
@@ -137,7 +137,7 @@ fn scale_up_opens_with_the_chart_of_its_first_autoscaler() {
 #[test]
 fn the_chart_is_drawn_at_any_size_and_in_ascii() {
     for size in [(40, 8), (41, 12), (60, 16), (80, 24), (150, 70)] {
-        let mut app = shop(CPU, QUICK, DisplayOptions { size, ascii: true, ..English::look() });
+        let mut app = shop(CPU, QUICK, DisplayOptions { size, ascii: true, ..English::options() });
         keys(&mut app, "g 100s enter");
         app.hush();
         let text = screen_text(&mut app);

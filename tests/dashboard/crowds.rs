@@ -1,4 +1,4 @@
-//! However many there are, the map looks no calmer than the cluster is.
+//! The map shows problems even in large clusters.
 
 use prova::api::{
     Condition, ConditionStatus, Kind, Object, ObjectMeta, OwnerReference, Pod, ReplicaSet, Str,
@@ -18,14 +18,14 @@ fn put(model: &mut CommittedState, key: &str, object: Option<Object>) {
     let _ = model.apply(SimTime::ZERO, &applied);
 }
 
-fn pod(name: &str, born: u64) -> Pod {
+fn pod(name: &str, created: u64) -> Pod {
     let mut pod = Pod { metadata: ObjectMeta::named("default", name), ..Pod::default() };
-    pod.metadata.creation_timestamp = Some(Time(SimTime::from_secs(born)));
+    pod.metadata.creation_timestamp = Some(Time(SimTime::from_secs(created)));
     pod
 }
 
 #[test]
-fn the_oldest_waiting_pod_and_one_that_was_turned_away_are_found_among_thousands() {
+fn backlog_lists_unschedulable_then_oldest_pods_first() {
     let mut model = CommittedState::new(true);
     for number in 0..2_000 {
         let name = format!("pod-{number:04}");
@@ -54,7 +54,7 @@ fn the_oldest_waiting_pod_and_one_that_was_turned_away_are_found_among_thousands
 }
 
 #[test]
-fn a_rollout_and_a_bare_set_are_found_among_thousands() {
+fn backlog_tracks_rollouts_and_unowned_replica_sets() {
     let set = |name: &str, owner: Option<&str>, replicas: i32| -> Option<Object> {
         let mut set =
             ReplicaSet { metadata: ObjectMeta::named("default", name), ..ReplicaSet::default() };
@@ -88,7 +88,7 @@ fn a_rollout_and_a_bare_set_are_found_among_thousands() {
     assert_eq!(model.backlog().bare_sets().count(), 0);
 }
 
-/// More machines than have a card each.
+/// Too many nodes to draw a card for each.
 const MANY: &str = r#"(
     title: "Kalabalık",
     until: "2m",
@@ -102,7 +102,7 @@ const MANY: &str = r#"(
 )"#;
 
 #[test]
-fn pods_that_fail_are_told_where_no_pod_is_drawn() {
+fn failing_pods_are_reported_when_pods_are_not_drawn() {
     let mut app = open_text(MANY, DisplayOptions::default());
     keys(&mut app, "g 25s enter");
     assert!(screen_text(&mut app).contains("yolunda"));

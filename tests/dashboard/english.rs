@@ -1,4 +1,4 @@
-//! Names that a reader types have an English form, and both are understood: bookmarks, questions.
+//! Bookmark and question names are accepted in both Turkish and English.
 
 use prova::course::embedded_assets;
 use prova::course::exercise_schema::localized_exercise;
@@ -12,7 +12,7 @@ use prova::texts::Lang;
 use crate::stage::{English, keys, open, screen_text};
 
 #[test]
-fn every_bookmark_that_travels_with_the_program_has_an_english_name() {
+fn every_built_in_bookmark_has_an_english_name() {
     let names = bookmark_names();
     let scenarios =
         embedded_assets::scenarios().into_iter().map(|(name, _)| format!("scenarios/{name}.ron"));
@@ -21,7 +21,7 @@ fn every_bookmark_that_travels_with_the_program_has_an_english_name() {
     let paths = scenarios.chain(embedded_assets::exercise_ids().into_iter().flat_map(files));
     let has_some =
         |path: &String| embedded_assets::text(path).is_some_and(|text| text.contains("bookmarks:"));
-    let (english, mut missing, mut seen) = (ScenarioTranslations::of(Lang::En), Vec::new(), 0);
+    let (english, mut missing, mut count) = (ScenarioTranslations::of(Lang::En), Vec::new(), 0);
     for path in paths.filter(has_some) {
         let mut plan = load(&[&path], &Overrides::default(), &embedded_assets::EmbeddedSources)
             .value
@@ -29,23 +29,23 @@ fn every_bookmark_that_travels_with_the_program_has_an_english_name() {
         let turkish = plan.bookmarks.clone();
         english.put_into(&mut plan);
         for (before, after) in turkish.iter().zip(&plan.bookmarks) {
-            seen += 1;
+            count += 1;
             if names.get(&before.name.value) != Some(&after.name.value) {
                 missing.push(format!("{path}: {}", before.name.value));
             }
         }
     }
-    assert!(seen > 200 && missing.is_empty(), "{seen} {missing:#?}");
+    assert!(count > 200 && missing.is_empty(), "{count} {missing:#?}");
 }
 
 #[test]
 fn a_bookmark_is_shown_in_the_language_and_found_in_both() {
-    for (look, shown, other) in [
-        (English::look(), "noticed", "fark edildi"),
+    for (options, shown, other) in [
+        (English::options(), "noticed", "fark edildi"),
         (DisplayOptions::default(), "fark edildi", "noticed"),
     ] {
         for typed in ["noticed", "fark space edildi"] {
-            let mut app = open("node-failure", look);
+            let mut app = open("node-failure", options);
             keys(&mut app, &format!("g {typed} enter"));
             assert!(app.screen().top.letters().contains("108"), "{typed}");
             app.hush();
@@ -62,7 +62,7 @@ fn a_bookmark_is_shown_in_the_language_and_found_in_both() {
 fn every_question_has_an_english_name_and_a_file_may_use_either() {
     for id in embedded_assets::exercise_ids() {
         let both = [Lang::Tr, Lang::En]
-            .map(|lang| localized_exercise(id, lang).and_then(|it| it.value).expect(id));
+            .map(|lang| localized_exercise(id, lang).and_then(|loaded| loaded.value).expect(id));
         let english = &both[1];
         if english.questions.is_empty() {
             continue;
@@ -77,22 +77,22 @@ fn every_question_has_an_english_name_and_a_file_may_use_either() {
         }
         let solution =
             embedded_assets::text(&embedded_assets::path_of(id, "solution.ron")).expect(id);
-        let answers = |place: usize, text: &str| {
+        let answers = |index: usize, text: &str| {
             let read =
-                load_submission(&both[place], "a.ron", &Files::new().with("a.ron", text)).value;
+                load_submission(&both[index], "a.ron", &Files::new().with("a.ron", text)).value;
             let Some(Submission::Answers(answers)) = read else { panic!("{id}: {text}") };
             answers
         };
         let translated = english.with_own_names(solution);
-        for place in 0..2 {
-            assert_eq!(answers(place, &translated), answers(0, solution), "{id}");
+        for index in 0..2 {
+            assert_eq!(answers(index, &translated), answers(0, solution), "{id}");
         }
     }
 }
 
 #[test]
 fn clients_have_their_english_names_wherever_they_are_described() {
-    let mut app = open("node-failure", DisplayOptions { size: (160, 45), ..English::look() });
+    let mut app = open("node-failure", DisplayOptions { size: (160, 45), ..English::options() });
     keys(&mut app, "g 66s enter");
     for view in ["7", "3", "enter", "4 t"] {
         keys(&mut app, view);
@@ -100,10 +100,9 @@ fn clients_have_their_english_names_wherever_they_are_described() {
         assert!(!text.contains("müşteriler") && !text.contains("siparişler"), "{text}");
     }
     let plan = crate::common::plan("node-failure");
-    let demands = plan
-        .expect
-        .iter()
-        .map(|it| prova::narration::expectations::describe_expectation(&it.value, Lang::En));
-    let demands = demands.collect::<Vec<_>>().join("\n");
-    assert!(demands.contains("orders") && !demands.contains("siparişler"), "{demands}");
+    let sentences = plan.expect.iter().map(|expectation| {
+        prova::narration::expectations::describe_expectation(&expectation.value, Lang::En)
+    });
+    let sentences = sentences.collect::<Vec<_>>().join("\n");
+    assert!(sentences.contains("orders") && !sentences.contains("siparişler"), "{sentences}");
 }

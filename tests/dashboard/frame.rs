@@ -1,4 +1,4 @@
-//! The frame that all views share, their headlines, and what they fold away.
+//! The layout shared by all views, their headlines and collapsed rows.
 
 use prova::dashboard::app::{App, DisplayOptions};
 use prova::dashboard::page_model::Block;
@@ -9,7 +9,7 @@ use ratatui::style::Modifier;
 
 use crate::stage::{keys, open, screen_text};
 
-fn at(name: &str, line: &str) -> App {
+fn open_with_keys(name: &str, line: &str) -> App {
     let mut app = open(name, DisplayOptions::default());
     keys(&mut app, line);
     app.hush();
@@ -17,16 +17,16 @@ fn at(name: &str, line: &str) -> App {
 }
 
 #[track_caller]
-fn shows(app: &mut App, line: &str, wanted: &[&str]) -> String {
+fn assert_shows(app: &mut App, line: &str, expected: &[&str]) -> String {
     keys(app, line);
     let text = screen_text(app);
-    assert!(wanted.iter().all(|words| text.contains(words)), "{line}: {wanted:?}\n{text}");
+    assert!(expected.iter().all(|part| text.contains(part)), "{line}: {expected:?}\n{text}");
     text
 }
 
 #[test]
 fn every_view_has_a_headline_and_the_clock_timeline_and_tabs_of_the_map() {
-    let mut app = at("first-pod", "g 20s enter");
+    let mut app = open_with_keys("first-pod", "g 20s enter");
     for (columns, rows) in [(80, 24), (120, 36)] {
         app.resize(columns, rows);
         let mut frames = Vec::new();
@@ -49,15 +49,16 @@ fn every_view_has_a_headline_and_the_clock_timeline_and_tabs_of_the_map() {
 }
 
 #[test]
-fn the_messages_view_tells_the_birth_of_a_pod_in_six_arrows() {
-    let mut app = at("first-pod", "g 20s enter");
-    let text = shows(&mut app, "4", &["pod/ilk-pod için", "t tuşu hepsini"]);
+fn messages_view_shows_pod_startup_in_six_arrows() {
+    let mut app = open_with_keys("first-pod", "g 20s enter");
+    let text = assert_shows(&mut app, "4", &["pod/ilk-pod için", "t tuşu hepsini"]);
     assert!(!text.contains("Timer") && !text.contains("Etcd"), "{text}");
     let screen = app.screen();
     let Some(Block::Lanes(story)) = screen.panels[0].page.blocks.first() else { panic!("{text}") };
     let route = |from: usize, to: usize| format!("{} > {}", story.lanes[from], story.lanes[to]);
-    let routes: Vec<String> = story.arrows.iter().map(|it| route(it.from, it.to)).collect();
-    let wanted = [
+    let routes: Vec<String> =
+        story.arrows.iter().map(|arrow| route(arrow.from, arrow.to)).collect();
+    let expected = [
         "kullanıcı > API sunucusu",
         "API sunucusu > zamanlayıcı",
         "zamanlayıcı > API sunucusu",
@@ -65,22 +66,22 @@ fn the_messages_view_tells_the_birth_of_a_pod_in_six_arrows() {
         "kubelet@n2 > containerd",
         "kubelet@n2 > API sunucusu",
     ];
-    assert_eq!(routes, wanted, "{text}");
-    shows(&mut app, "t", &["bütün iletiler", "yerel olay"]);
-    shows(&mut app, "t : nodes enter down 4", &["node/n1 için", "bu düğümü kaydet"]);
+    assert_eq!(routes, expected, "{text}");
+    assert_shows(&mut app, "t", &["bütün iletiler", "yerel olay"]);
+    assert_shows(&mut app, "t : nodes enter down 4", &["node/n1 için", "bu düğümü kaydet"]);
 }
 
 #[test]
-fn a_dead_node_is_told_by_each_view_in_its_own_words() {
-    let mut app = at("node-failure", "g 125s enter");
-    shows(&mut app, "2", &["istenen durumda değil", "n2 Unknown; database 0/1 hazır"]);
+fn each_view_reports_a_failed_node() {
+    let mut app = open_with_keys("node-failure", "g 125s enter");
+    assert_shows(&mut app, "2", &["istenen durumda değil", "n2 Unknown; database 0/1 hazır"]);
     // The system's pods on the dead node stay in sight; the healthy ones are one row.
-    let folded = shows(&mut app, ": pods enter", &["kube-proxy", "sistem podu"]);
+    let folded = assert_shows(&mut app, ": pods enter", &["kube-proxy", "sistem podu"]);
     assert!(!folded.contains("kube-apiserver"), "{folded}");
     keys(&mut app, &format!("{} enter", "down ".repeat(30)));
     assert!(sentences(&app.screen()).join(" ").contains("kube-apiserver"));
     let net = ["siparişler: istekler database servisinde", "✔ backend → ✖ database"];
-    shows(&mut app, "7", &[net[0], net[1], "müşteriler: istekler yanıtlanıyor"]);
+    assert_shows(&mut app, "7", &[net[0], net[1], "müşteriler: istekler yanıtlanıyor"]);
     keys(&mut app, "3");
     let log = sentences(&app.screen()).join("\n");
     keys(&mut app, "g 12s enter");
@@ -91,7 +92,7 @@ fn a_dead_node_is_told_by_each_view_in_its_own_words() {
 
 #[test]
 fn a_note_is_not_drawn_as_a_reversed_block() {
-    let mut app = at("deleted-claim", "tab");
+    let mut app = open_with_keys("deleted-claim", "tab");
     let buffer = cells(&app.screen(), app.look().theme);
     let reversed = buffer.content.iter().filter(|cell| cell.modifier.contains(Modifier::REVERSED));
     assert!(reversed.count() < 80, "{}", screen_text(&mut app));

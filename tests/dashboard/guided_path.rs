@@ -1,4 +1,4 @@
-//! The guided path: one key leads through the course, and nothing is answered before it is asked.
+//! The guided path: Enter advances through the course, and answers are not revealed early.
 
 use prova::course::lesson_steps::{LessonStep, load_lesson};
 use prova::course::{ExerciseState, LearnerProgress, embedded_assets};
@@ -9,7 +9,7 @@ use prova::texts::Lang;
 
 use crate::stage::{keys, open, screen_text, settle};
 
-fn begin(chapter: Option<&str>, size: (u16, u16)) -> App {
+fn start_course(chapter: Option<&str>, size: (u16, u16)) -> App {
     let mut app =
         App::new(DisplayOptions { size, ..DisplayOptions::default() }, LearnerProgress::default());
     app.resume_course(chapter);
@@ -24,19 +24,19 @@ fn part(card: &LessonCard) -> &str {
     card.parts.iter().find(|(_, is_here)| *is_here).map_or("", |(name, _)| name)
 }
 
-fn enter_until(app: &mut App, wanted: &str) {
+fn enter_until(app: &mut App, expected: &str) {
     for _ in 0..200 {
-        if part(&card(app)) == wanted {
+        if part(&card(app)) == expected {
             return;
         }
         keys(app, "enter");
     }
-    panic!("no {wanted}: {}", screen_text(app));
+    panic!("no {expected}: {}", screen_text(app));
 }
 
 #[test]
 fn enter_alone_leads_from_the_first_page_to_the_second_chapter() {
-    let mut app = begin(None, (80, 24));
+    let mut app = start_course(None, (80, 24));
     let (mut parts, mut all) = (Vec::<String>::new(), String::new());
     for _ in 0..200 {
         let (card, text) = (card(&mut app), screen_text(&mut app));
@@ -48,21 +48,26 @@ fn enter_alone_leads_from_the_first_page_to_the_second_chapter() {
         parts.extend(Some(part(&card).to_owned()).filter(|part| !parts.contains(part)));
         all += &text;
         keys(&mut app, "enter");
-        // A command that waits gets its time.
-        while app.screen().console.is_some_and(|it| it.status.is_some()) && app.is_playing() {
+        // Advance the clock while a command is waiting.
+        while app.screen().console.is_some_and(|console| console.status.is_some())
+            && app.is_playing()
+        {
             app.tick(Span::millis(100));
         }
-        assert!(!app.effects().iter().any(|it| matches!(it, Effect::ReadManifests(_))), "{text}");
+        assert!(
+            !app.effects().iter().any(|effect| matches!(effect, Effect::ReadManifests(_))),
+            "{text}"
+        );
     }
-    let wanted = "oku tahmin izle sonuç açıklama kubectl alıştırma sınama özet";
-    assert_eq!((parts.join(" ").as_str(), card(&mut app).chapter.as_str()), (wanted, "Bölüm 2"));
+    let expected = "oku tahmin izle sonuç açıklama kubectl alıştırma sınama özet";
+    assert_eq!((parts.join(" ").as_str(), card(&mut app).chapter.as_str()), (expected, "Bölüm 2"));
     assert!(all.contains("│ kind: Deployment") && all.contains("deployment.apps/web created"));
 }
 
 /// Text steps cost nothing, and a run is not waited for. Only the prompt needs its cluster.
 #[test]
 fn every_chapter_leads_to_the_next_and_the_last_to_the_overview() {
-    let mut app = begin(None, (80, 24));
+    let mut app = start_course(None, (80, 24));
     let (mut chapters, mut last) = (Vec::<String>::new(), String::new());
     for _ in 0..5_000 {
         let Some(card) = app.screen().lesson else { break };
@@ -72,7 +77,7 @@ fn every_chapter_leads_to_the_next_and_the_last_to_the_overview() {
         let line = if part(&card) == "kubectl" { "esc x" } else { "enter" };
         prova::dashboard::key_press::parse_key_sequence(line)
             .into_iter()
-            .for_each(|it| app.press(it));
+            .for_each(|press| app.press(press));
     }
     assert_eq!(chapters.len(), embedded_assets::chapters().len(), "{chapters:?}");
     assert!(last.contains("Kursun sonuna geldiniz"), "{last}");
@@ -94,9 +99,9 @@ fn a_translation_has_the_steps_of_its_chapter() {
 }
 
 #[test]
-fn the_run_plays_in_seconds_and_then_the_guess_stands_beside_the_result() {
+fn playback_is_short_and_then_shows_prediction_and_result() {
     for size in [(80, 24), (120, 36)] {
-        let mut app = begin(None, size);
+        let mut app = start_course(None, size);
         enter_until(&mut app, "tahmin");
         keys(&mut app, "3 enter");
         let mut ticks = 0;
@@ -118,14 +123,17 @@ fn the_run_plays_in_seconds_and_then_the_guess_stands_beside_the_result() {
 
 #[test]
 fn a_new_session_resumes_with_the_quiz_results_of_the_last() {
-    let mut app = begin(Some("01-orkestra-sefi"), (80, 24));
+    let mut app = start_course(Some("01-orkestra-sefi"), (80, 24));
     let steps = load_lesson("01-orkestra-sefi", Lang::Tr).expect("it").expect("it").steps;
-    let place =
+    let index =
         steps.iter().position(|step| matches!(step, LessonStep::Question(_))).expect("a quiz");
-    let LessonStep::Question(question) = &steps[place] else { unreachable!() };
-    let right = (1..10).map(|it| it.to_string()).find(|it| question.accepts(it)).expect("a choice");
-    keys(&mut app, &format!("g {} enter", "down ".repeat(place - 1)));
-    let LessonStep::Exercise(skipped) = &steps[place - 1] else { panic!("an exercise") };
+    let LessonStep::Question(question) = &steps[index] else { unreachable!() };
+    let right = (1..10)
+        .map(|choice| choice.to_string())
+        .find(|choice| question.accepts(choice))
+        .expect("a choice");
+    keys(&mut app, &format!("g {} enter", "down ".repeat(index - 1)));
+    let LessonStep::Exercise(skipped) = &steps[index - 1] else { panic!("an exercise") };
     keys(&mut app, "x");
     assert_eq!(app.progress().state(skipped), ExerciseState::Skipped);
     assert!(!card(&mut app).paragraphs().join(" ").contains(&question.why));
@@ -153,12 +161,15 @@ fn no_headline_or_countdown_answers_an_open_prediction() {
 }
 
 #[test]
-fn on_a_low_screen_the_chart_is_whole_above_the_text_and_absent_from_its_prediction() {
-    let mut app = begin(Some("17-kampanya-gunu"), (80, 24));
+fn chart_fits_a_short_screen_and_is_hidden_during_a_prediction() {
+    let mut app = start_course(Some("17-kampanya-gunu"), (80, 24));
     enter_until(&mut app, "tahmin");
     keys(&mut app, "2 enter enter");
     let text = screen_text(&mut app);
-    assert!(["zaman  0 s", "ceil(", "artmaya başlar"].iter().all(|it| text.contains(it)), "{text}");
+    assert!(
+        ["zaman  0 s", "ceil(", "artmaya başlar"].iter().all(|part| text.contains(part)),
+        "{text}"
+    );
     keys(&mut app, "backspace");
     let text = screen_text(&mut app);
     assert!(text.contains("[tahmin]") && !text.contains("zaman  0 s"), "{text}");
@@ -166,16 +177,16 @@ fn on_a_low_screen_the_chart_is_whole_above_the_text_and_absent_from_its_predict
 
 #[test]
 fn the_passage_beside_the_chart_withholds_the_answer_of_an_open_prediction() {
-    let look = DisplayOptions { size: (120, 60), ..DisplayOptions::default() };
-    let mut app = open("scale-up", look);
-    let mut said = |line: &str| {
+    let options = DisplayOptions { size: (120, 60), ..DisplayOptions::default() };
+    let mut app = open("scale-up", options);
+    let mut text_after = |line: &str| {
         keys(&mut app, line);
         prova::dashboard::plain_text_renderer::sentences(&app.screen()).join("\n")
     };
-    let asked = said("g 301s enter esc tab");
-    assert!(asked.contains("sizce kaç saniye") && asked.contains("artmaya başlar"), "{asked}");
-    assert!(!asked.contains("60 saniye sonra"), "{asked}");
-    assert!(said("g 370s enter").contains("60 saniye sonra"));
+    let prompt = text_after("g 301s enter esc tab");
+    assert!(prompt.contains("sizce kaç saniye") && prompt.contains("artmaya başlar"), "{prompt}");
+    assert!(!prompt.contains("60 saniye sonra"), "{prompt}");
+    assert!(text_after("g 370s enter").contains("60 saniye sonra"));
 }
 
 #[test]

@@ -1,5 +1,4 @@
-//! Journeys: in a large cluster keys live on while the run is on its way, in a small one a key is
-//! answered at once.
+//! Seeking: incremental and interruptible in a large cluster, immediate in a small one.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,10 +11,10 @@ use prova::lab::{Run, RunOptions, Timeline};
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 
-use crate::stage::{keys, open, open_text, planned, screen_text, settle};
+use crate::stage::{keys, load_plan, open, open_text, screen_text, settle};
 
-/// More nodes than anything is played ahead for; little happens to them.
-fn large() -> (Arc<Plan>, App) {
+/// A mostly idle cluster that is too large to simulate ahead.
+fn large_cluster() -> (Arc<Plan>, App) {
     let text = "(title: \"büyük\", until: \"30s\", cluster: (nodes: [(name: \"n\", count: 501)]))";
     let loaded =
         load(&["b.ron"], &Overrides::default(), &InMemorySources::new().with("b.ron", text));
@@ -30,8 +29,8 @@ fn large() -> (Arc<Plan>, App) {
     (plan, app)
 }
 
-/// Keys, and no time passes.
-fn only_keys(app: &mut App, line: &str) {
+/// Presses keys without advancing time.
+fn press_keys(app: &mut App, line: &str) {
     parse_key_sequence(line).into_iter().for_each(|press| app.press(press));
 }
 
@@ -54,13 +53,13 @@ fn digest_at(plan: &Arc<Plan>, step: u64) -> Digest {
 }
 
 #[test]
-fn every_long_way_in_a_large_cluster_can_be_left_and_ends_where_it_should() {
-    let (plan, mut app) = large();
+fn long_seek_is_cancelable_and_reaches_its_target() {
+    let (plan, mut app) = large_cluster();
     app.press(KeyPress::of(Key::End));
     assert!(app.is_chasing() && app.screen().top.letters().contains("gidiyor"));
     app.tick(Span::ZERO);
-    // Views and questions work on the way.
-    only_keys(&mut app, "2 ? esc");
+    // Views and help work during a seek.
+    press_keys(&mut app, "2 ? esc");
     app.press(KeyPress::of(Key::Esc));
     assert!(!app.is_chasing(), "it is left");
     assert!(notice(&mut app).contains("Yarıda durduruldu"), "{}", notice(&mut app));
@@ -72,52 +71,52 @@ fn every_long_way_in_a_large_cluster_can_be_left_and_ends_where_it_should() {
     let last = step(&mut app);
     assert!(last > 30_000, "{last} steps are no long way");
     // Back by one step and to a step: from the beginning, there are no checkpoints.
-    for (line, wanted) in [("left", last - 1), ("g #20000 enter", 20_000), ("home", 0)] {
-        only_keys(&mut app, line);
-        assert_eq!(app.is_chasing(), wanted > 0, "{line}");
+    for (line, expected) in [("left", last - 1), ("g #20000 enter", 20_000), ("home", 0)] {
+        press_keys(&mut app, line);
+        assert_eq!(app.is_chasing(), expected > 0, "{line}");
         settle(&mut app);
-        assert_eq!(step(&mut app), wanted, "{line}");
-        assert_eq!(app.digest(), Some(digest_at(&plan, wanted)), "{line}");
+        assert_eq!(step(&mut app), expected, "{line}");
+        assert_eq!(app.digest(), Some(digest_at(&plan, expected)), "{line}");
     }
-    // The end is known: going there needs no playing at all.
-    only_keys(&mut app, "end");
+    // The final state is cached, so seeking to it needs no simulation.
+    press_keys(&mut app, "end");
     assert!(!app.is_chasing());
     assert_eq!(app.digest(), Some(end));
 }
 
 #[test]
-fn a_search_in_a_large_cluster_is_gone_in_bites() {
-    let (plan, mut app) = large();
+fn search_in_a_large_cluster_runs_incrementally() {
+    let (plan, mut app) = large_cluster();
     let mut timeline = Timeline::new(plan, RunOptions::default()).expect("a run");
     timeline.seek(SimTime::ZERO + Span::secs(5));
-    let words = "condition(of: \"node/n400\", kind: \"Ready\", is: True)";
-    let ready = prova::scenario::load::predicate(words, prova::texts::Lang::Tr).expect("a word");
+    let source = "condition(of: \"node/n400\", kind: \"Ready\", is: True)";
+    let ready = prova::scenario::load::predicate(source, prova::texts::Lang::Tr).expect("a word");
     keys(&mut app, "g 5s enter");
-    only_keys(&mut app, "g ilk space Ready=True space node/n400 enter");
+    press_keys(&mut app, "g ilk space Ready=True space node/n400 enter");
     assert!(app.is_chasing());
     settle(&mut app);
     let found = timeline.first(&ready).expect("it becomes ready");
     assert_eq!(step(&mut app), found.step);
     assert!(notice(&mut app).contains("şimdi"), "{}", notice(&mut app));
-    // What never holds leads back to where the search began.
+    // A search without a match returns to its starting point.
     keys(&mut app, "g ilk space Nonsense enter");
     assert_eq!(step(&mut app), found.step);
     assert!(notice(&mut app).contains("hiç doğru olmuyor"), "{}", notice(&mut app));
 }
 
 #[test]
-fn a_branch_of_a_large_cluster_is_played_to_the_present_and_compared_on_its_way() {
-    let (plan, mut app) = large();
+fn branch_of_a_large_cluster_catches_up_incrementally() {
+    let (plan, mut app) = large_cluster();
     keys(&mut app, "end");
-    only_keys(&mut app, ": tohum space 7 enter");
+    press_keys(&mut app, ": tohum space 7 enter");
     assert!(app.is_chasing() && notice(&mut app).contains("2. dal"), "{}", notice(&mut app));
     settle(&mut app);
     let options = RunOptions { seed: Some(7), ..RunOptions::default() };
     let other = Run::new(plan, options).expect("a run").finish().digest;
     assert_eq!(app.digest(), Some(other));
-    // Both go to the middle; the first branch follows in bites.
+    // Both branches seek to the middle; the first one does so incrementally.
     keys(&mut app, "g 20s enter");
-    only_keys(&mut app, "f enter");
+    press_keys(&mut app, "f enter");
     assert!(app.is_chasing() && screen_text(&mut app).contains("gidiyor"));
     app.press(KeyPress::of(Key::Esc));
     assert!(!app.is_chasing(), "the comparison is closed");
@@ -126,20 +125,20 @@ fn a_branch_of_a_large_cluster_is_played_to_the_present_and_compared_on_its_way(
 }
 
 #[test]
-fn in_a_small_cluster_a_key_is_answered_at_once() {
+fn seek_in_a_small_cluster_is_immediate() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "end");
-    let mut seen = BTreeMap::new();
+    let mut digests = BTreeMap::new();
     for line in ["home", "g 300s enter", "left", "g 110s enter", "shift+left", "g #5000 enter"] {
-        only_keys(&mut app, line);
+        press_keys(&mut app, line);
         assert!(!app.is_chasing(), "{line}");
-        seen.insert(app.digest().map(|digest| digest.to_string()), line);
+        digests.insert(app.digest().map(|digest| digest.to_string()), line);
     }
-    assert_eq!(seen.len(), 6, "{seen:?}");
+    assert_eq!(digests.len(), 6, "{digests:?}");
 }
 
 /// More pods and keys than a page reads one by one.
-const CROWD: &str = r#"(
+const LARGE_CLUSTER: &str = r#"(
     title: "Kalabalık",
     until: "1m",
     cluster: (
@@ -158,8 +157,8 @@ const CROWD: &str = r#"(
 )"#;
 
 #[test]
-fn what_is_counted_of_a_crowd_is_what_is_there() {
-    let plan = Arc::new(planned(CROWD));
+fn large_cluster_counts_match_the_store() {
+    let plan = Arc::new(load_plan(LARGE_CLUSTER));
     let mut timeline = Timeline::new(plan, RunOptions::default()).expect("a run");
     timeline.seek(SimTime::ZERO + Span::secs(30));
     let run = timeline.run();
@@ -173,17 +172,18 @@ fn what_is_counted_of_a_crowd_is_what_is_there() {
     }
     assert_eq!(folders.whole("/registry").keys, stored("/registry").len());
 
-    let mut app = open_text(CROWD, DisplayOptions { size: (120, 60), ..DisplayOptions::default() });
-    let mut sees = |line: &str, said: &[&str]| {
+    let mut app =
+        open_text(LARGE_CLUSTER, DisplayOptions { size: (120, 60), ..DisplayOptions::default() });
+    let mut assert_shows = |line: &str, expected: &[&str]| {
         keys(&mut app, line);
         let text = screen_text(&mut app);
-        assert!(said.iter().all(|words| text.contains(words)), "{line}: {said:?}\n{text}");
+        assert!(expected.iter().all(|part| text.contains(part)), "{line}: {expected:?}\n{text}");
     };
-    sees("g 30s enter :etcd enter", &["pods/", "minions/", "502 anahtar"]);
-    sees("/ pods enter", &["pods/", "alt klasörlerin"]);
+    assert_shows("g 30s enter :etcd enter", &["pods/", "minions/", "502 anahtar"]);
+    assert_shows("/ pods enter", &["pods/", "alt klasörlerin"]);
     // The last of all by name, and all of one state.
-    sees(": pods space takim-2/uygulama-9- enter", &["Pod (100+)", "takim-2/uygulama-9-"]);
-    sees(": pods space running enter", &["Pod (200+)"]);
-    sees(": pods space Pending enter", &["Pod (0+)"]);
-    sees("1 down enter", &["501 düğümden 55 tanesi"]);
+    assert_shows(": pods space takim-2/uygulama-9- enter", &["Pod (100+)", "takim-2/uygulama-9-"]);
+    assert_shows(": pods space running enter", &["Pod (200+)"]);
+    assert_shows(": pods space Pending enter", &["Pod (0+)"]);
+    assert_shows("1 down enter", &["501 düğümden 55 tanesi"]);
 }

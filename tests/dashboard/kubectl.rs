@@ -11,7 +11,7 @@ use crate::stage::{English, digest_of, keys, open, screen_text};
 
 /// The prompt, open at 30 s of the node failure.
 fn prompt(size: (u16, u16)) -> App {
-    let mut app = open("node-failure", DisplayOptions { size, ..English::look() });
+    let mut app = open("node-failure", DisplayOptions { size, ..English::options() });
     keys(&mut app, "g 30s enter K");
     app
 }
@@ -20,19 +20,19 @@ fn prompt(size: (u16, u16)) -> App {
 fn run(app: &mut App, line: &str) -> String {
     app.paste(line);
     keys(app, "enter");
-    said(app)
+    plain_text(app)
 }
 
-fn said(app: &mut App) -> String {
+fn plain_text(app: &mut App) -> String {
     sentences(&app.screen()).join("\n")
 }
 
 #[track_caller]
-fn assert_has(text: &str, wanted: &str) {
-    assert!(text.contains(wanted), "no `{wanted}` in:\n{text}");
+fn assert_contains(text: &str, expected: &str) {
+    assert!(text.contains(expected), "no `{expected}` in:\n{text}");
 }
 
-fn typed(app: &mut App) -> String {
+fn prompt_input(app: &mut App) -> String {
     app.screen().console.expect("an open prompt").input.0
 }
 
@@ -41,10 +41,10 @@ fn a_read_answers_at_the_current_moment_and_changes_nothing() {
     let mut app = prompt((80, 24));
     let digest = app.digest();
     assert!(!run(&mut app, "kubectl get nodes").contains("NotReady"));
-    assert_has(&screen_text(&mut app), "$ kubectl get nodes");
+    assert_contains(&screen_text(&mut app), "$ kubectl get nodes");
     assert_eq!((app.digest(), app.done()), (digest, None));
     keys(&mut app, "esc g 120s enter : k space get space nodes enter");
-    assert_has(&screen_text(&mut app), "NotReady");
+    assert_contains(&screen_text(&mut app), "NotReady");
 }
 
 #[test]
@@ -52,21 +52,21 @@ fn the_picture_stays_visible_where_there_is_room() {
     let mut app = prompt((120, 36));
     run(&mut app, "get nodes");
     let screen = screen_text(&mut app);
-    assert_has(&screen, "what Kubernetes believes");
-    assert_has(&screen, "STATUS");
+    assert_contains(&screen, "what Kubernetes believes");
+    assert_contains(&screen, "STATUS");
 }
 
 #[test]
 fn tab_completes_verbs_kinds_and_names_and_arrows_recall() {
     let mut app = prompt((80, 24));
     keys(&mut app, "descr tab deploym tab fr tab");
-    assert_eq!(typed(&mut app), "describe deployments frontend ");
+    assert_eq!(prompt_input(&mut app), "describe deployments frontend ");
     keys(&mut app, "enter get space nodes space tab tab");
-    assert_has(&screen_text(&mut app), "n1  n2  n3");
+    assert_contains(&screen_text(&mut app), "n1  n2  n3");
     keys(&mut app, "up");
-    assert_eq!(typed(&mut app), "describe deployments frontend");
+    assert_eq!(prompt_input(&mut app), "describe deployments frontend");
     keys(&mut app, "down");
-    assert!(typed(&mut app).starts_with("get nodes"));
+    assert!(prompt_input(&mut app).starts_with("get nodes"));
 }
 
 #[test]
@@ -75,15 +75,15 @@ fn long_output_scrolls_back_to_its_command() {
     run(&mut app, "get deployment frontend -o yaml");
     assert!(!screen_text(&mut app).contains("$ kubectl"));
     keys(&mut app, &"pgup ".repeat(30));
-    assert_has(&screen_text(&mut app), "$ kubectl get deployment");
+    assert_contains(&screen_text(&mut app), "$ kubectl get deployment");
 }
 
 #[test]
 fn a_watch_follows_the_clock_until_it_is_stopped_or_time_goes_back() {
     let mut app = prompt((80, 24));
-    assert_has(&run(&mut app, "get nodes -w"), "the clock is paused");
+    assert_contains(&run(&mut app, "get nodes -w"), "the clock is paused");
     keys(&mut app, ": goto space 100s enter + + + +");
-    assert!(!said(&mut app).contains("NotReady"));
+    assert!(!plain_text(&mut app).contains("NotReady"));
     for _ in 0..30 {
         // Playing stops at the lesson's bookmarks.
         if !app.is_playing() {
@@ -91,23 +91,23 @@ fn a_watch_follows_the_clock_until_it_is_stopped_or_time_goes_back() {
         }
         app.tick(Span::millis(100));
     }
-    assert_has(&said(&mut app), "NotReady");
+    assert_contains(&plain_text(&mut app), "NotReady");
     app.press(KeyPress::ctrl('c'));
     assert_eq!(app.effects(), [], "Ctrl-C stops the command, not the dashboard");
     assert!(app.screen().console.is_some_and(|console| console.status.is_none()));
     run(&mut app, "get nodes -w");
     keys(&mut app, ": goto space 40s enter");
-    assert_has(&said(&mut app), "time went back");
+    assert_contains(&plain_text(&mut app), "time went back");
 }
 
 #[test]
-fn writes_open_branches_that_lose_nothing_and_are_saved() {
+fn writes_create_branches_that_are_saved() {
     let mut app = prompt((80, 24));
     let original = app.digest();
     keys(&mut app, ": goto space 40s enter");
-    assert_has(&run(&mut app, "scale deployment frontend --replicas=5"), "Branch 2 opened");
+    assert_contains(&run(&mut app, "scale deployment frontend --replicas=5"), "Branch 2 opened");
     keys(&mut app, ": goto space 35s enter");
-    assert_has(&run(&mut app, "cordon n1"), "Branch 3 opened");
+    assert_contains(&run(&mut app, "cordon n1"), "Branch 3 opened");
     keys(&mut app, "esc end");
     let session = app.session("benim.ron").expect("a session");
     assert_eq!(Some(digest_of(&session)), app.digest(), "{session}");
@@ -115,33 +115,33 @@ fn writes_open_branches_that_lose_nothing_and_are_saved() {
     keys(&mut app, "K");
     assert!(!run(&mut app, replicas).contains("is5"));
     keys(&mut app, "esc v down enter K");
-    assert_has(&run(&mut app, replicas), "is5");
+    assert_contains(&run(&mut app, replicas), "is5");
     keys(&mut app, "esc v enter g 30s enter");
     assert_eq!((app.digest(), app.done()), (original, None));
 }
 
 #[test]
-fn files_come_from_the_host_and_their_text_cannot_command_the_terminal() {
+fn files_are_read_through_the_host_and_escaped() {
     let mut app = prompt((80, 24));
     run(&mut app, "create configmap note --from-file=text=note.txt");
     assert_eq!(app.effects(), [Effect::ReadFile("note.txt".to_owned())]);
     app.provide(Ok(vec![("note.txt".to_owned(), b"a\x1b[2Jb".to_vec())]));
-    assert_has(&said(&mut app), "configmap/note created");
+    assert_contains(&plain_text(&mut app), "configmap/note created");
     run(&mut app, "get configmap note -o jsonpath={.data.text}");
-    assert_has(&screen_text(&mut app), r"a\u001b[2Jb");
+    assert_contains(&screen_text(&mut app), r"a\u001b[2Jb");
     run(&mut app, "apply -f gone.yaml");
     assert_eq!(app.effects(), [Effect::ReadManifests("gone.yaml".to_owned())]);
     app.provide(Err("it does not exist".to_owned()));
-    assert_has(&said(&mut app), "it does not exist");
+    assert_contains(&plain_text(&mut app), "it does not exist");
 }
 
 #[test]
 fn the_menu_shows_kubectl_lines_except_for_faults() {
-    let mut app = open("node-failure", English::look());
+    let mut app = open("node-failure", English::options());
     keys(&mut app, "g 110s enter 1 down down down down m");
-    let menu = said(&mut app);
-    assert_has(&menu, "kubectl drain n3 --ignore-daemonsets");
-    assert_has(&menu, "crash(node(\"n3\"))");
+    let menu = plain_text(&mut app);
+    assert_contains(&menu, "kubectl drain n3 --ignore-daemonsets");
+    assert_contains(&menu, "crash(node(\"n3\"))");
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! A run beside its lesson: what is to be predicted is asked before it happens, what an exercise asks
-//! is told nowhere, and an election opens by itself.
+//! Lessons during playback: predictions come before their events, answers stay hidden, and the election view
+//! opens automatically.
 
 use prova::dashboard::app::{App, DisplayOptions, Focus};
 use prova::dashboard::default_key_bindings::Command;
@@ -10,13 +10,13 @@ use prova::kernel::{SimTime, Span};
 
 use crate::stage::{keys, open, open_text, screen_text, settle};
 
-/// Lets time pass until the run stands; gives up after three minutes of it.
-fn play(app: &mut App) {
+/// Starts playback and waits up to three minutes for it to pause.
+fn play_until_paused(app: &mut App) {
     keys(app, "space");
-    pass(app);
+    tick_until_paused(app);
 }
 
-fn pass(app: &mut App) {
+fn tick_until_paused(app: &mut App) {
     for _ in 0..1_800 {
         if !app.is_playing() {
             break;
@@ -33,19 +33,19 @@ fn now(app: &mut App) -> SimTime {
 }
 
 #[test]
-fn a_prediction_is_asked_before_its_moment_and_the_reason_is_one_key_away() {
+fn prediction_is_prompted_before_the_event_and_explained_after() {
     for size in [(80, 24), (120, 36), (160, 45)] {
         let mut app = open("node-failure", DisplayOptions { size, ..DisplayOptions::default() });
-        play(&mut app);
+        play_until_paused(&mut app);
         assert_eq!(now(&mut app), SimTime::from_secs(60), "{size:?}");
         let text = screen_text(&mut app);
         assert!(text.contains("Önce tahmin edin"), "{text}");
         assert!(text.contains("n2 öldü") && !text.contains("48,"), "{text}");
         keys(&mut app, "3 0 enter");
-        pass(&mut app);
+        tick_until_paused(&mut app);
         let text = screen_text(&mut app);
         assert!(text.contains("Tahmininiz 30 s; gerçekte 48,"), "{text}");
-        // A letter writes no time: the key does what it always does.
+        // A letter is not part of a time, so the key keeps its normal function.
         keys(&mut app, "w");
         let text = sentences(&app.screen()).join("\n");
         assert!(text.contains("Neden?") && text.contains("yaşam sinyali"), "{text}");
@@ -53,21 +53,21 @@ fn a_prediction_is_asked_before_its_moment_and_the_reason_is_one_key_away() {
 }
 
 #[test]
-fn who_steps_from_event_to_event_is_asked_too_and_may_go_on() {
+fn stepping_through_events_also_prompts_for_predictions() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g 59s enter");
-    let mut asked = Vec::new();
+    let mut prompts = Vec::new();
     while now(&mut app) < SimTime::from_secs(100) {
         keys(&mut app, "shift+right");
         if app.screen().overlay.is_some() {
-            asked.push(now(&mut app));
+            prompts.push(now(&mut app));
         }
     }
-    assert_eq!(asked.first(), Some(&SimTime::from_secs(60)), "{asked:?}");
+    assert_eq!(prompts.first(), Some(&SimTime::from_secs(60)), "{prompts:?}");
 }
 
 #[test]
-fn a_scenario_to_which_a_chapter_comes_late_opens_with_its_own_notes() {
+fn scenario_shows_its_notes_before_its_first_lesson_passage() {
     let mut app = open("node-unreachable", DisplayOptions::default());
     keys(&mut app, "tab");
     let text = sentences(&app.screen()).join("\n");
@@ -85,34 +85,34 @@ fn main_page(app: &mut App) -> std::sync::Arc<Page> {
 }
 
 #[test]
-fn an_election_opens_while_it_plays_and_closes_again() {
+fn election_view_opens_and_closes_during_playback() {
     for (name, from) in [("leader-election", "59s"), ("split-vote", "59s")] {
         let mut app = open(name, DisplayOptions::default());
         keys(&mut app, &format!("g {from} enter space"));
-        let mut seen: Vec<(bool, SimTime)> = Vec::new();
+        let mut transitions: Vec<(bool, SimTime)> = Vec::new();
         for _ in 0..600 {
             app.tick(Span::millis(80));
-            let is = matches!(main_page(&mut app).picture(), Some(Picture::Ballot(_)));
+            let is_election = matches!(main_page(&mut app).picture(), Some(Picture::Ballot(_)));
             let at = now(&mut app);
-            if seen.last().is_none_or(|(was, _)| *was != is) {
-                seen.push((is, at));
+            if transitions.last().is_none_or(|(was, _)| *was != is_election) {
+                transitions.push((is_election, at));
             }
             if !app.is_playing() {
                 keys(&mut app, "esc space");
             }
-            if seen.len() > 2 {
+            if transitions.len() > 2 {
                 break;
             }
         }
-        let turns: Vec<bool> = seen.iter().map(|(is, _)| *is).collect();
-        assert_eq!(turns, [false, true, false], "{name}: {seen:?}");
-        let watched = seen[2].1.since(seen[1].1);
+        let turns: Vec<bool> = transitions.iter().map(|(is_election, _)| *is_election).collect();
+        assert_eq!(turns, [false, true, false], "{name}: {transitions:?}");
+        let watched = transitions[2].1.since(transitions[1].1);
         assert!(watched < Span::secs(2), "{name}: {watched:?}");
     }
 }
 
 #[test]
-fn nodes_stand_in_the_order_of_their_numbers_however_many_they_are() {
+fn nodes_are_sorted_numerically() {
     for count in [12, 70, 130] {
         let text = format!(
             "(title: \"x\", until: \"30s\", cluster: (nodes: [(name: \"n\", count: {count})]))"
@@ -122,8 +122,8 @@ fn nodes_stand_in_the_order_of_their_numbers_however_many_they_are() {
         let page = main_page(&mut app);
         let Some(Picture::Cluster(cluster)) = page.picture() else { panic!("a cluster") };
         let names: Vec<String> = cluster.nodes().map(|node| node.name.to_string()).collect();
-        let wanted: Vec<String> = (1..=count).map(|number| format!("n{number}")).collect();
-        assert_eq!(names, wanted);
+        let expected: Vec<String> = (1..=count).map(|number| format!("n{number}")).collect();
+        assert_eq!(names, expected);
     }
 }
 
@@ -147,7 +147,7 @@ fn a_node_never_moves_when_another_one_joins() {
 }
 
 #[test]
-fn yaml_has_the_whole_room() {
+fn yaml_view_fills_the_screen() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g 52s enter down y");
     let text = screen_text(&mut app);
@@ -163,7 +163,7 @@ fn yaml_has_the_whole_room() {
 }
 
 #[test]
-fn no_pod_lies_on_the_large_letters() {
+fn pods_do_not_overlap_the_projector_banner() {
     for size in [(80, 24), (120, 36), (160, 45)] {
         let mut app = open("node-failure", DisplayOptions { size, ..DisplayOptions::default() });
         keys(&mut app, "g 70s enter");
@@ -173,22 +173,27 @@ fn no_pod_lies_on_the_large_letters() {
         let pods = text.lines().filter(|line| line.contains("● ●") || line.contains("◌ ◌"));
         let rows: Vec<&str> = pods.collect();
         assert!(!rows.is_empty(), "{text}");
-        let letters = |row: &&str| row.contains(['█', '▀', '▄']);
-        assert!(!rows.iter().any(letters), "{size:?}\n{text}");
-        assert!(text.lines().filter(letters_of).count() >= 3, "{text}");
+        let is_banner = |row: &&str| row.contains(['█', '▀', '▄']);
+        assert!(!rows.iter().any(is_banner), "{size:?}\n{text}");
+        assert!(text.lines().filter(has_banner_glyphs).count() >= 3, "{text}");
     }
 }
 
-fn letters_of(row: &&str) -> bool {
+fn has_banner_glyphs(row: &&str) -> bool {
     row.contains("█ █") || row.contains("▀ ▀")
 }
 
 #[test]
-fn going_to_one_bookmark_does_not_tell_when_the_next_comes() {
+fn seeking_to_a_bookmark_does_not_reveal_later_ones() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g fark enter 2");
-    let names: Vec<String> =
-        app.screen().strip.into_iter().flat_map(|own| own.marks).map(|mark| mark.name).collect();
+    let names: Vec<String> = app
+        .screen()
+        .strip
+        .into_iter()
+        .flat_map(|strip| strip.marks)
+        .map(|mark| mark.name)
+        .collect();
     assert!(
         names.contains(&"fark edildi".to_owned()) && !names.contains(&"tahliye".to_owned()),
         "{names:?}"

@@ -1,7 +1,7 @@
-//! The dashboard as its reader uses it: keys in, screens out.
+//! Dashboard tests that send keys and check the screen.
 //!
-//! Golden screens (insta) of every view at three sizes and in two languages; a walk through the
-//! node failure by keys; the plain transcript against the screen; and that looking changes no run.
+//! Covers insta snapshots of every view at three sizes and in two languages, a walkthrough of the node
+//! failure, the plain transcript, and that navigation does not change a run.
 
 mod chart;
 #[path = "../common/mod.rs"]
@@ -61,8 +61,8 @@ fn golden_screens_of_every_view() {
 }
 
 #[test]
-fn golden_screens_of_what_lies_over_a_view() {
-    let over: [(&str, &str); 12] = [
+fn overlays_match_their_snapshots() {
+    let overlays: [(&str, &str); 12] = [
         ("lesson", "tab"),
         ("why", "1 down down down down down down w"),
         ("help", "?"),
@@ -76,7 +76,7 @@ fn golden_screens_of_what_lies_over_a_view() {
         ("hint", "h"),
         ("detail", "2 enter enter"),
     ];
-    for (name, line) in over {
+    for (name, line) in overlays {
         let mut app = open("node-failure", DisplayOptions::default());
         keys(&mut app, "g 110s enter");
         keys(&mut app, line);
@@ -100,7 +100,7 @@ fn golden_screens_of_what_lies_over_a_view() {
     insta::assert_snapshot!("ascii", text);
 }
 
-/// What the manual promises to a new user, by keys that the screen shows.
+/// The manual's walkthrough for new users, using only keys that the screen shows.
 #[test]
 fn the_node_failure_can_be_played_rewound_explained_forked_and_compared() {
     let mut app = open("node-failure", DisplayOptions::default());
@@ -128,33 +128,34 @@ fn the_node_failure_can_be_played_rewound_explained_forked_and_compared() {
     );
     // Fork with a shorter toleration; the same moment, another branch.
     keys(&mut app, "esc c enter unreachable-toleration enter");
-    let asked = screen_text(&mut app);
-    assert!(asked.contains("default-unreachable-toleration-seconds"), "{asked}");
+    let prompt = screen_text(&mut app);
+    assert!(prompt.contains("default-unreachable-toleration-seconds"), "{prompt}");
     keys(&mut app, "backspace backspace backspace 30 enter");
     let top = app.screen().top.letters();
     assert!(top.contains("440,000 s") && top.contains("dal 2"), "{top}");
     // At 200 s the replacement is there already, and in the first branch it is not.
     keys(&mut app, "g 200s enter f enter");
     let outcome = sentences(&app.screen()).join("\n");
-    for wanted in ["daha erken toparlandı", "Kaybolan istek: 1.161 yerine 557", "300 s yerine 30 s"]
+    for expected in
+        ["daha erken toparlandı", "Kaybolan istek: 1.161 yerine 557", "300 s yerine 30 s"]
     {
-        assert!(outcome.contains(wanted), "{wanted}: {outcome}");
+        assert!(outcome.contains(expected), "{expected}: {outcome}");
     }
     assert!(!outcome.contains("tolerationSeconds"), "fields come second: {outcome}");
     keys(&mut app, "enter");
-    let fark = sentences(&app.screen()).join("\n");
-    assert!(fark.contains("Fark") && fark.contains("Eklenenler"), "{fark}");
-    assert!(fark.contains("pod/database-"), "{fark}");
+    let diff = sentences(&app.screen()).join("\n");
+    assert!(diff.contains("Fark") && diff.contains("Eklenenler"), "{diff}");
+    assert!(diff.contains("pod/database-"), "{diff}");
 }
 
 #[test]
-fn every_key_of_the_bar_does_what_the_table_says_and_help_is_the_table() {
+fn key_bar_and_help_match_the_bindings() {
     let mut app =
         open("node-failure", DisplayOptions { size: (200, 60), ..DisplayOptions::default() });
     let (bar, table) = (app.screen().bar, Keymap::default());
     let shown = |row: &KeyBinding| table.shown(row.command);
     for hint in &bar {
-        // Tab says where it leads, all others what they do.
+        // The Tab hint names its destination; the other hints name their action.
         let leads = |row: &KeyBinding| row.command == Command::Panel && shown(row) == hint.key;
         let names = |row: &KeyBinding| row.bar.is_some_and(|bar| bar.tr == hint.word);
         let row = BINDINGS.iter().find(|row| names(row) || leads(row));
@@ -173,19 +174,19 @@ fn every_key_of_the_bar_does_what_the_table_says_and_help_is_the_table() {
     }
 }
 
-/// Whatever a screen of cells shows is said in sentences, too.
+/// Every word on the screen is also in the plain transcript.
 #[test]
-fn the_plain_transcript_says_what_the_screen_shows() {
+fn plain_transcript_covers_the_screen_text() {
     let mut app = open("node-failure", DisplayOptions::default());
     for moment in ["çökme", "fark", "tahliye"] {
         keys(&mut app, &format!("g {moment} enter"));
         for view in VIEWS {
             keys(&mut app, &view.keys());
-            let seen = app.screen();
-            // A head is said with its cells; where all of them are empty nothing is to be said.
-            let heads = stage::heads(&seen.panels[0].page);
-            let said = format!("{} {heads}", sentences(&seen).join(" "));
-            let drawn = text(&cells(&seen, app.look().theme));
+            let screen = app.screen();
+            // The transcript omits a column header if all its cells are empty.
+            let heads = stage::headers(&screen.panels[0].page);
+            let transcript = format!("{} {heads}", sentences(&screen).join(" "));
+            let drawn = text(&cells(&screen, app.look().theme));
             // Without the clock above, and the timeline, the tabs and the bar below.
             let rows: Vec<&str> = drawn.lines().collect();
             let body = &rows[2..rows.len() - 6];
@@ -196,34 +197,35 @@ fn the_plain_transcript_says_what_the_screen_shows() {
             {
                 // A narrow screen shortens the unit of a rate.
                 let in_full = word.replace("/s", " istek/s");
-                // A chart is said by its values, not by the marks on its axes.
+                // The transcript has a chart's values, but not its axis labels.
                 let is_axis_mark = view.id == "metrics" && word.parse::<u64>().is_ok();
-                let said_so = said.contains(word) || said.contains(&in_full) || word.len() > 40;
-                let said_so = said_so || is_axis_mark;
-                assert!(said_so, "{moment} {}: `{word}` is not said", view.id);
+                let is_present =
+                    transcript.contains(word) || transcript.contains(&in_full) || word.len() > 40;
+                let is_present = is_present || is_axis_mark;
+                assert!(is_present, "{moment} {}: `{word}` is not said", view.id);
             }
         }
     }
 }
 
 #[test]
-fn looking_changes_no_run() {
+fn navigation_does_not_change_the_run() {
     let plan = common::plan("leader-election");
-    let wanted = Run::new(plan, RunOptions::default()).expect("a run").finish().digest;
+    let expected = Run::new(plan, RunOptions::default()).expect("a run").finish().digest;
     let mut app = open("leader-election", DisplayOptions::default());
     keys(&mut app, "1 2 enter 3 4 5 6 7 8 9 w esc tab tab shift+right shift+right left b x enter");
     keys(&mut app, "g 70s enter pgup f enter end");
     settle(&mut app);
-    assert_eq!(app.digest(), Some(wanted));
+    assert_eq!(app.digest(), Some(expected));
 }
 
 #[test]
-fn a_saved_session_is_a_scenario_that_plays_the_same() {
+fn saved_session_replays_to_the_same_digest() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g 30s enter : eylem space crash(target:etcd(1),for:\"5s\") enter");
     keys(&mut app, "pgdn : eylem space scale(\"deployment/frontend\",5) enter end");
     settle(&mut app);
-    let wanted = app.digest().expect("a digest");
+    let expected = app.digest().expect("a digest");
     keys(&mut app, ": kaydet space benim.ron enter");
     let saved = app.effects().into_iter().find_map(|effect| match effect {
         Effect::Save { name, text } => Some((name, text)),
@@ -244,7 +246,7 @@ fn a_saved_session_is_a_scenario_that_plays_the_same() {
     });
     let (name, scenario) = saved.expect("a scenario to write");
     assert_eq!(name, "benim.ron");
-    assert_eq!(stage::digest_of(&scenario), wanted, "{scenario}");
+    assert_eq!(stage::digest_of(&scenario), expected, "{scenario}");
 }
 
 #[test]
@@ -252,33 +254,33 @@ fn a_forked_flag_is_saved_with_the_session() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, ": ayar space default-unreachable-toleration-seconds=30 enter end");
     settle(&mut app);
-    let wanted = app.digest().expect("a digest");
+    let expected = app.digest().expect("a digest");
     let text = app.session("benim.ron").expect("a changed branch");
-    assert_eq!(stage::digest_of(&text), wanted, "{text}");
+    assert_eq!(stage::digest_of(&text), expected, "{text}");
 }
 
 #[test]
-fn wrong_words_are_answered_and_nothing_typed_is_lost() {
+fn invalid_input_shows_a_notice_and_keeps_the_text() {
     let mut app = open("node-failure", DisplayOptions::default());
     for line in ["g yarın enter", ": zıpla enter", ": eylem space crash(nod( enter"] {
         keys(&mut app, line);
-        let seen = app.screen();
-        assert!(seen.notice.is_some(), "{line}");
-        if let Some(over) = seen.overlay {
-            assert!(over.input.is_some_and(|(_, typed)| !typed.is_empty()), "{line}");
+        let screen = app.screen();
+        assert!(screen.notice.is_some(), "{line}");
+        if let Some(overlay) = screen.overlay {
+            assert!(overlay.input.is_some_and(|(_, typed)| !typed.is_empty()), "{line}");
         }
         keys(&mut app, "esc");
     }
-    // Names are held against the cluster as it is: at 0 s no node has registered.
-    for (words, code) in [
+    // Names are validated against the current cluster: at 0 s no node has registered.
+    for (action, code) in [
         ("cordon(\"n1\")", "P0401"),
         ("drain(node:\"n9\")", "P0401"),
         ("scale(\"deployment/frontend\",2)", "P0420"),
         ("recover(apiserver(9))", "P0403"),
     ] {
-        keys(&mut app, &format!(": eylem space {words} enter"));
-        let told = app.screen().notice.map(|notice| notice.letters()).unwrap_or_default();
-        assert!(told.contains(code), "{words}: {told}");
+        keys(&mut app, &format!(": eylem space {action} enter"));
+        let notice = app.screen().notice.map(|notice| notice.letters()).unwrap_or_default();
+        assert!(notice.contains(code), "{action}: {notice}");
         keys(&mut app, "esc");
     }
     app.press(KeyPress::letter('%'));
@@ -286,24 +288,24 @@ fn wrong_words_are_answered_and_nothing_typed_is_lost() {
 }
 
 #[test]
-fn the_four_letters_i_type_themselves_but_are_one_key() {
+fn text_input_preserves_turkish_i_variants() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "/ ıİiI");
-    let typed = app.screen().overlay.and_then(|over| over.input).map(|(_, typed)| typed);
+    let typed = app.screen().overlay.and_then(|overlay| overlay.input).map(|(_, typed)| typed);
     assert_eq!(typed.as_deref(), Some("ıİiI"));
 }
 
 #[test]
-fn the_choice_shows_in_every_theme_and_pictures_carry_words() {
+fn selection_is_visible_in_every_theme_and_svg_has_a_description() {
     for theme in THEMES {
         let mut app = open("node-failure", DisplayOptions { theme, ..DisplayOptions::default() });
         keys(&mut app, "g 110s enter 2");
-        let seen = app.screen();
-        let drawn = cells(&seen, theme);
+        let screen = app.screen();
+        let drawn = cells(&screen, theme);
         let reversed = |cell: &&ratatui::buffer::Cell| cell.modifier.contains(Modifier::REVERSED);
         assert!(drawn.content.iter().filter(reversed).count() > 10, "{}", theme.id);
         assert_eq!(ansi(&drawn).contains("38;5;"), theme.has_colours(), "{}", theme.id);
-        let picture = svg(&seen, theme);
+        let picture = svg(&screen, theme);
         assert!(
             picture.contains("<title>")
                 && picture.contains("<desc>")
@@ -314,8 +316,8 @@ fn the_choice_shows_in_every_theme_and_pictures_carry_words() {
 }
 
 #[test]
-fn english_speaks_english_and_the_language_turns() {
-    let mut app = open("node-failure", English::look());
+fn language_can_be_switched() {
+    let mut app = open("node-failure", English::options());
     keys(&mut app, "g 110s enter 1 t");
     let english = screen_text(&mut app);
     assert!(english.contains("Control plane") && english.contains("why?"), "{english}");

@@ -5,7 +5,7 @@ use prova::texts::Lang;
 
 use crate::stage::{keys, open, open_text, screen_text};
 
-fn go(app: &mut App, moment: &str) -> String {
+fn screen_at(app: &mut App, moment: &str) -> String {
     keys(app, &format!("g {moment} enter"));
     app.hush();
     screen_text(app)
@@ -17,7 +17,7 @@ fn small() -> DisplayOptions {
 
 /// The picture holds all these texts, and the headline does not say that all is well.
 #[track_caller]
-fn shows(text: &str, parts: &[&str]) {
+fn assert_shows_problem(text: &str, parts: &[&str]) {
     let picture: String = text.lines().skip(2).collect();
     for part in parts {
         assert!(picture.contains(part), "{part}:\n{text}");
@@ -25,8 +25,8 @@ fn shows(text: &str, parts: &[&str]) {
     assert!(!text.contains("Her şey yolunda"), "{text}");
 }
 
-/// A Deployment with a Service that selects this label, and a scenario that is about nothing.
-fn stall(label: &str, steps: &str) -> String {
+/// A scenario with a Deployment, and a Service that selects `label`.
+fn stall_scenario(label: &str, steps: &str) -> String {
     format!(
         r##"(title: "t", until: "2m", cluster: (nodes: [(name: "n", count: 2)], images: {{"stall": (stop: "50s")}}),
 steps: [{steps}], apply: [inline(r#"
@@ -51,62 +51,74 @@ spec: {{selector: {{app: {label}}}, ports: [{{port: 80}}]}}
 #[test]
 fn a_new_pod_is_followed_from_the_scheduler_to_the_runtime() {
     let mut app = open("first-pod", small());
-    shows(&go(&mut app, "5022ms"), &["API sunucusu", "┃ ○ ilk-pod → n2", "✔ seçildi", "▼"]);
-    shows(&go(&mut app, "7s"), &["✔ ilk-pod → n2", "[containerd]", "◐ ilk-pod", "◉"]);
+    assert_shows_problem(
+        &screen_at(&mut app, "5022ms"),
+        &["API sunucusu", "┃ ○ ilk-pod → n2", "✔ seçildi", "▼"],
+    );
+    assert_shows_problem(
+        &screen_at(&mut app, "7s"),
+        &["✔ ilk-pod → n2", "[containerd]", "◐ ilk-pod", "◉"],
+    );
 }
 
 #[test]
 fn a_service_without_endpoints_is_shown_and_a_sound_one_is_not() {
-    let text = go(&mut open_text(&stall("stal", ""), small()), "20s");
-    shows(&text, &["hiç uç yok", "app=stal ", "app=stall", "▀▄ ▄▀"]);
-    let text = go(&mut open_text(&stall("stall", ""), small()), "20s");
+    let text = screen_at(&mut open_text(&stall_scenario("stal", ""), small()), "20s");
+    assert_shows_problem(&text, &["hiç uç yok", "app=stal ", "app=stall", "▀▄ ▄▀"]);
+    let text = screen_at(&mut open_text(&stall_scenario("stall", ""), small()), "20s");
     assert!(text.contains("Her şey yolunda") && !text.contains("Service"), "{text}");
 }
 
 #[test]
 fn data_is_shown_on_its_disk_until_it_is_lost() {
     let mut app = open("deleted-claim", small());
-    let text = go(&mut app, "130s");
+    let text = screen_at(&mut app, "130s");
     assert!(text.contains("■ siparisler") && text.contains("Terminating"), "{text}");
     assert!(!text.contains("yok oldu"), "{text}");
-    shows(&go(&mut app, "270s"), &["yeni disk", "boş", "siparisler: 42", "yok oldu"]);
-    let text = go(&mut open("where-data-lives", small()), "200s");
-    shows(&text, &["kaldı: n1", "■ note"]);
+    assert_shows_problem(
+        &screen_at(&mut app, "270s"),
+        &["yeni disk", "boş", "siparisler: 42", "yok oldu"],
+    );
+    let text = screen_at(&mut open("where-data-lives", small()), "200s");
+    assert_shows_problem(&text, &["kaldı: n1", "■ note"]);
     assert_eq!(text.matches("yok oldu").count(), 2, "{text}");
 }
 
 #[test]
 fn configuration_is_missing_then_stale_and_a_secret_stays_hidden() {
     let mut app = open("missing-config", small());
-    shows(&go(&mut app, "30s"), &["tarif", "böyle bir nesne yok"]);
-    let text = go(&mut app, "185s");
-    shows(&text, &["TUZ=bol", "eski: TUZ=az", "eski (dosya)", "parola=****"]);
-    let text = go(&mut app, "290s");
+    assert_shows_problem(&screen_at(&mut app, "30s"), &["tarif", "böyle bir nesne yok"]);
+    let text = screen_at(&mut app, "185s");
+    assert_shows_problem(&text, &["TUZ=bol", "eski: TUZ=az", "eski (dosya)", "parola=****"]);
+    let text = screen_at(&mut app, "290s");
     assert!(text.contains("eski: TUZ=az") && !text.contains("eski (dosya)"), "{text}");
 }
 
 #[test]
-fn orders_break_at_the_dead_database_while_pages_load_and_the_toleration_runs_out() {
-    let text = go(&mut open("node-failure", small()), "120s");
-    shows(&text, &["✔ sayfalar açılıyor", "● backend ━✖ ◌ database", "289 s → tahliye"]);
+fn map_shows_partial_outage_and_toleration_countdown() {
+    let text = screen_at(&mut open("node-failure", small()), "120s");
+    assert_shows_problem(
+        &text,
+        &["✔ sayfalar açılıyor", "● backend ━✖ ◌ database", "289 s → tahliye"],
+    );
     assert!(text.contains("Sayfalar açılıyor, siparişler başarısız"), "{text}");
     assert!(!text.contains("kubelet"), "{text}");
 }
 
 #[test]
 fn grace_periods_and_back_offs_count_down() {
-    let scenario = stall("stall", r#"(at: "20s", do: scale("deployment/stall", 1))"#);
+    let scenario = stall_scenario("stall", r#"(at: "20s", do: scale("deployment/stall", 1))"#);
     let mut app = open_text(&scenario, small());
-    shows(&go(&mut app, "30500ms"), &["○ stall", " 20 s"]);
+    assert_shows_problem(&screen_at(&mut app, "30500ms"), &["○ stall", " 20 s"]);
     let mut app = open("pod-life", small());
-    shows(&go(&mut app, "110s"), &["cokuyor 25 s"]);
-    shows(&go(&mut app, "115s"), &["cokuyor 20 s"]);
+    assert_shows_problem(&screen_at(&mut app, "110s"), &["cokuyor 25 s"]);
+    assert_shows_problem(&screen_at(&mut app, "115s"), &["cokuyor 20 s"]);
 }
 
 #[test]
-fn pods_that_look_alike_are_joined_before_any_is_hidden() {
-    let scenario = stall("stall", r#"(at: "10s", do: scale("deployment/stall", 60))"#);
-    let text = go(&mut open_text(&scenario, small()), "30s");
+fn similar_pods_are_grouped_before_any_is_hidden() {
+    let scenario = stall_scenario("stall", r#"(at: "10s", do: scale("deployment/stall", 60))"#);
+    let text = screen_at(&mut open_text(&scenario, small()), "30s");
     assert!(text.contains('×') && !text.contains(" +"), "{text}");
 }
 
@@ -114,10 +126,10 @@ fn pods_that_look_alike_are_joined_before_any_is_hidden() {
 fn a_key_cycles_through_the_layers_at_every_size_and_escape_leaves_them() {
     let parts = ["API server", "Service", "No application has a ConfigMap", "No pod uses", "n1"];
     for size in [(60, 17), (80, 17), (80, 24), (120, 36)] {
-        let look =
+        let options =
             DisplayOptions { size, lang: Lang::En, ascii: true, ..DisplayOptions::default() };
-        let mut app = open_text(&stall("stall", ""), look);
-        let own = go(&mut app, "15s");
+        let mut app = open_text(&stall_scenario("stall", ""), options);
+        let initial = screen_at(&mut app, "15s");
         for part in parts {
             keys(&mut app, "o");
             app.hush();
@@ -126,6 +138,6 @@ fn a_key_cycles_through_the_layers_at_every_size_and_escape_leaves_them() {
         }
         keys(&mut app, "o esc");
         app.hush();
-        assert_eq!(screen_text(&mut app), own);
+        assert_eq!(screen_text(&mut app), initial);
     }
 }

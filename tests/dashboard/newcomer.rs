@@ -7,7 +7,7 @@ use prova::dashboard::app::{App, DisplayOptions, Effect, GradingUpdate};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::texts::Lang;
 
-use crate::sitting::{save, sit};
+use crate::sitting::{open_exercise, save};
 use crate::stage::{keys, screen_text};
 
 fn small() -> DisplayOptions {
@@ -24,17 +24,17 @@ fn chapter(id: &str) -> App {
     app
 }
 
-/// Goes to the first step of a chapter that fits.
+/// Opens a chapter at its first matching step.
 fn at_step(id: &str, fits: impl Fn(&LessonStep) -> bool) -> App {
     let steps = load_lesson(id, Lang::Tr).expect("a chapter").expect("it is read").steps;
     let mut app = chapter(id);
-    let place = steps.iter().position(fits).expect("the step");
-    keys(&mut app, &format!("g {} enter", "down ".repeat(place)));
+    let index = steps.iter().position(fits).expect("the step");
+    keys(&mut app, &format!("g {} enter", "down ".repeat(index)));
     app
 }
 
 #[test]
-fn luck_is_not_blamed_for_a_rule_that_fails_on_every_seed() {
+fn failure_on_every_seed_is_not_reported_as_seed_dependent() {
     let ids = prova::course::embedded_assets::exercise_ids();
     let id = ids.iter().find(|id| id.starts_with("04-b")).expect("the exercise");
     let mut app = App::new(small(), LearnerProgress::default());
@@ -45,8 +45,8 @@ fn luck_is_not_blamed_for_a_rule_that_fails_on_every_seed() {
 }
 
 #[test]
-fn enter_waits_while_the_status_line_counts_the_further_runs() {
-    let mut app = sit("14-b-alarmi-kisalt", "solution.ron", small());
+fn enter_is_ignored_while_more_seeds_are_checked() {
+    let mut app = open_exercise("14-b-alarmi-kisalt", "solution.ron", small());
     app.effects();
     for (played, seed) in MORE_SEEDS.enumerate() {
         keys(&mut app, "enter");
@@ -60,7 +60,7 @@ fn enter_waits_while_the_status_line_counts_the_further_runs() {
 
 #[test]
 fn the_page_keys_scroll_the_task_and_the_bar_names_the_arrows_and_kubectl() {
-    let mut app = sit("14-b-alarmi-kisalt", "start.ron", small());
+    let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", small());
     let digest = app.digest();
     keys(&mut app, "pgup pgup pgup pgup");
     let top = screen_text(&mut app);
@@ -89,7 +89,7 @@ fn an_incident_is_marked_on_its_card_in_the_overview_and_in_the_list() {
 
 #[test]
 fn typing_closes_the_hint_and_the_next_incident_has_a_fresh_terminal() {
-    let mut app = sit("03-x-acilmayan-sayfa", "start.ron", small());
+    let mut app = open_exercise("03-x-acilmayan-sayfa", "start.ron", small());
     keys(&mut app, "ipucu enter");
     assert!(app.screen().overlay.is_some());
     keys(&mut app, "kubectl space version");
@@ -108,7 +108,7 @@ fn typing_closes_the_hint_and_the_next_incident_has_a_fresh_terminal() {
 #[test]
 fn a_result_shows_the_moment_of_its_outcome() {
     let is_result =
-        |step: &LessonStep| matches!(step, LessonStep::WatchStep(it) if it.answers.is_some());
+        |step: &LessonStep| matches!(step, LessonStep::WatchStep(watch) if watch.answers.is_some());
     let mut app = at_step("04-kapidaki-uc-bekci", is_result);
     keys(&mut app, "enter");
     let text = screen_text(&mut app);
@@ -117,9 +117,9 @@ fn a_result_shows_the_moment_of_its_outcome() {
 }
 
 #[test]
-fn a_question_offers_the_words_of_its_task_in_the_chosen_language() {
+fn answer_choices_use_the_selected_language() {
     let id = "01-b-gece-nobeti";
-    let mut app = sit(id, "start.ron", small());
+    let mut app = open_exercise(id, "start.ron", small());
     keys(&mut app, "enter");
     assert!(screen_text(&mut app).contains("Şunlardan birini yazın: küme · siz"));
     keys(&mut app, "esc L enter");

@@ -1,4 +1,4 @@
-//! Keys of a reader's own: they do the thing, and every place that names a key names them.
+//! Custom key bindings take effect and appear wherever a key is named.
 
 use prova::course::LearnerProgress;
 use prova::dashboard::app::{App, DisplayOptions, Effect};
@@ -10,25 +10,25 @@ use prova::texts::Lang;
 
 use crate::stage::{keys, open, screen_text};
 
-const OWN: &str = r#"(version: 1, keys: {
+const CUSTOM_KEYS: &str = r#"(version: 1, keys: {
     "sonraki olay": ["ö"], "play": ["p", "Space"], "neden?": ["F"], "yardım": ["y"],
     "ham nesne": [], "aşağı": ["↓", "^N"], "çık": ["x"], "kaydet": ["^S"], "ipucu": ["ı"],
     "dallar": ["^B"], "süzgeç": ["ü"], "komutlar": ["ç"],
 })"#;
 
-fn own(app: &mut App) {
-    app.set_keys(parse("tuslar.ron", OWN).value.expect("keys"));
+fn set_custom_keys(app: &mut App) {
+    app.set_keys(parse("tuslar.ron", CUSTOM_KEYS).value.expect("keys"));
 }
 
 #[test]
-fn own_keys_do_the_thing_and_the_old_ones_nothing() {
+fn custom_keys_replace_the_defaults() {
     let mut app = open("node-failure", DisplayOptions::default());
-    own(&mut app);
+    set_custom_keys(&mut app);
     let start = app.screen().top.letters();
     keys(&mut app, "shift+right >");
     assert_eq!(app.screen().top.letters(), start);
-    let told = app.screen().notice.expect("a word").letters();
-    assert!(told.contains("y bütün tuşları gösterir"), "{told}");
+    let notice = app.screen().notice.expect("a word").letters();
+    assert!(notice.contains("y bütün tuşları gösterir"), "{notice}");
     keys(&mut app, "ö");
     assert_ne!(app.screen().top.letters(), start);
     keys(&mut app, "p");
@@ -37,7 +37,7 @@ fn own_keys_do_the_thing_and_the_old_ones_nothing() {
     assert!(!app.is_playing());
     keys(&mut app, "1 down down F");
     assert!(screen_text(&mut app).contains("Neden?"));
-    // All letters i are one key.
+    // All Turkish variants of i map to one key.
     keys(&mut app, "esc İ");
     assert_eq!(app.screen().overlay.expect("a hint").title, "İpucu");
     keys(&mut app, "esc q");
@@ -47,23 +47,23 @@ fn own_keys_do_the_thing_and_the_old_ones_nothing() {
 }
 
 #[test]
-fn bar_help_palette_and_sentences_show_own_keys() {
+fn bar_help_palette_and_transcript_show_custom_keys() {
     let mut app =
         open("node-failure", DisplayOptions { size: (240, 80), ..DisplayOptions::default() });
-    own(&mut app);
-    let seen = app.screen();
+    set_custom_keys(&mut app);
+    let screen = app.screen();
     let bar: Vec<(&str, &str)> =
-        seen.bar.iter().map(|hint| (hint.key.as_str(), hint.word.as_str())).collect();
-    for wanted in [("p", "oynat"), ("⇧← ö", "olay"), ("F", "neden?"), ("ç", "komutlar")] {
-        assert!(bar.contains(&wanted), "{wanted:?} in {bar:?}");
+        screen.bar.iter().map(|hint| (hint.key.as_str(), hint.word.as_str())).collect();
+    for expected in [("p", "oynat"), ("⇧← ö", "olay"), ("F", "neden?"), ("ç", "komutlar")] {
+        assert!(bar.contains(&expected), "{expected:?} in {bar:?}");
     }
-    assert_eq!(seen.more.key, "y");
-    let said = plain_text_renderer::keys(&seen);
-    assert!(said.contains("p oynat, , . adım, < ö olay") && said.contains("F neden?"), "{said}");
+    assert_eq!(screen.more.key, "y");
+    let text = plain_text_renderer::keys(&screen);
+    assert!(text.contains("p oynat, , . adım, < ö olay") && text.contains("F neden?"), "{text}");
     keys(&mut app, "y");
     let help = plain_text_renderer::sentences(&app.screen()).join("\n");
-    for wanted in ["p Space", "^N", "^S"] {
-        assert!(help.contains(wanted), "{wanted} in {help}");
+    for expected in ["p Space", "^N", "^S"] {
+        assert!(help.contains(expected), "{expected} in {help}");
     }
     assert!(help.contains("ç yaml"), "what has no key is reached by its name: {help}");
     keys(&mut app, "esc ç kaydet");
@@ -72,47 +72,46 @@ fn bar_help_palette_and_sentences_show_own_keys() {
 }
 
 #[test]
-fn lists_are_read_with_own_keys_and_questions_with_their_fixed_ones() {
+fn custom_keys_apply_to_lists_but_not_text_input() {
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
-    own(&mut app);
-    let said = plain_text_renderer::sentences(&app.screen()).join("\n");
-    assert!(said.contains("p oynatır, ö sonraki olaya gider, F nedenini"), "{said}");
+    set_custom_keys(&mut app);
+    let text = plain_text_renderer::sentences(&app.screen()).join("\n");
+    assert!(text.contains("p oynatır, ö sonraki olaya gider, F nedenini"), "{text}");
     let chosen = |app: &mut App| app.screen().panels[0].chosen.clone();
     let first = chosen(&mut app);
     keys(&mut app, "ctrl+n");
     assert_ne!(chosen(&mut app), first);
     keys(&mut app, "k");
     assert_eq!(chosen(&mut app), first);
-    // What is typed is typed, whatever the keys do.
+    // Text input ignores key bindings.
     keys(&mut app, "l xpy");
     assert_eq!(
-        app.screen().overlay.and_then(|over| over.input).map(|(_, typed)| typed),
+        app.screen().overlay.and_then(|overlay| overlay.input).map(|(_, typed)| typed),
         Some("xpy".to_owned())
     );
     keys(&mut app, "backspace backspace backspace ctrl+n ctrl+n");
-    let place = app.screen().overlay.expect("a list").chosen;
+    let selected = app.screen().overlay.expect("a list").chosen;
     app.press(KeyPress::of(Key::Up));
-    assert_ne!(app.screen().overlay.expect("a list").chosen, place);
+    assert_ne!(app.screen().overlay.expect("a list").chosen, selected);
     keys(&mut app, "esc");
     assert!(app.screen().overlay.is_none());
 }
 
-/// A hole that nobody fills would be seen on the screen.
 #[test]
-fn no_screen_shows_the_hole_of_a_key() {
+fn no_screen_shows_an_unfilled_key_placeholder() {
     for lang in [Lang::Tr, Lang::En] {
-        let look = DisplayOptions { lang, size: (160, 45), ..DisplayOptions::default() };
+        let options = DisplayOptions { lang, size: (160, 45), ..DisplayOptions::default() };
         let mut lines = vec!["n", ": kaydet enter", "c", "v", "/", "s", "?", "f", "tab h", "m"];
         lines.extend(["e", "r"]);
         let hints: Vec<String> = VIEWS.iter().map(|view| format!("{} h", view.keys())).collect();
         for line in lines.into_iter().chain(hints.iter().map(String::as_str)) {
-            let mut app = open("node-failure", look);
+            let mut app = open("node-failure", options);
             keys(&mut app, line);
-            let seen = app.screen();
-            let asks = seen.overlay.is_some();
+            let screen = app.screen();
+            let asks = screen.overlay.is_some();
             assert_eq!(asks, line.ends_with(['h', 'c', 'v', '/', '?', 'f', 'm']), "{line}");
-            let notice = seen.notice.as_ref().map(|notice| notice.letters()).unwrap_or_default();
-            let text = format!("{notice}\n{}", plain_text_renderer::sentences(&seen).join("\n"));
+            let notice = screen.notice.as_ref().map(|notice| notice.letters()).unwrap_or_default();
+            let text = format!("{notice}\n{}", plain_text_renderer::sentences(&screen).join("\n"));
             assert!(!text.contains("{key_"), "{line}: {text}");
         }
     }

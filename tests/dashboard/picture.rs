@@ -1,7 +1,7 @@
-//! The picture of the cluster, drawn into cells: the laws of its colours, over real runs.
+//! The color and layout rules of the cluster picture, checked on real runs.
 //!
-//! Quiet when well: no orange, no red. One focus: colour stands only where something is wrong, its
-//! column says where and its layer says what. A node never moves.
+//! A healthy cluster has no orange or red. Color marks only problems: its column shows where, and its layer
+//! shows what. A node never moves.
 
 use prova::dashboard::app::{App, DisplayOptions, Focus};
 use prova::dashboard::color_palette::Tint;
@@ -15,28 +15,28 @@ use ratatui::style::{Color, Modifier};
 
 use crate::stage::{English, keys, open, open_text, screen_text};
 
-fn at(name: &str, moment: &str, size: (u16, u16)) -> App {
+fn open_at(name: &str, moment: &str, size: (u16, u16)) -> App {
     let mut app = open(name, DisplayOptions { size, ..DisplayOptions::default() });
     keys(&mut app, &format!("g {moment} enter"));
     app.hush();
     app
 }
 
-fn drawn(app: &mut App) -> Buffer {
+fn render(app: &mut App) -> Buffer {
     let theme = app.look().theme;
     cells(&app.screen(), theme)
 }
 
-/// The cells in which a colour speaks: as letters, or as the ground behind them.
-fn speak(buffer: &Buffer, tints: &[Tint]) -> Vec<(u16, u16)> {
-    let inks = THEMES[0].inks.expect("the first theme has colours");
-    let colours: Vec<Color> = tints.iter().map(|tint| inks.colour(*tint)).collect();
-    let speaks = |cell: &Cell| {
+/// The cells with one of these tints as foreground or background.
+fn tinted_cells(buffer: &Buffer, tints: &[Tint]) -> Vec<(u16, u16)> {
+    let palette = THEMES[0].inks.expect("the first theme has colours");
+    let colours: Vec<Color> = tints.iter().map(|tint| palette.colour(*tint)).collect();
+    let is_tinted = |cell: &Cell| {
         cell.symbol() != " " && colours.contains(&cell.fg) || colours.contains(&cell.bg)
     };
     let width = usize::from(buffer.area.width);
-    let found = buffer.content.iter().enumerate().filter(|(_, cell)| speaks(cell));
-    found.map(|(place, _)| (place % width, place / width)).map(narrow).collect()
+    let found = buffer.content.iter().enumerate().filter(|(_, cell)| is_tinted(cell));
+    found.map(|(index, _)| (index % width, index / width)).map(narrow).collect()
 }
 
 fn narrow((x, y): (usize, usize)) -> (u16, u16) {
@@ -46,22 +46,22 @@ fn narrow((x, y): (usize, usize)) -> (u16, u16) {
 /// The columns of a machine: from its name in the band to the next name there.
 fn columns(buffer: &Buffer, nodes: &[&str], node: &str) -> std::ops::RangeInclusive<u16> {
     let area = buffer.area;
-    let letters = |row: u16| -> Vec<char> {
+    let chars = |row: u16| -> Vec<char> {
         let cells = (0..area.width).map(|column| buffer[(column, row)].symbol());
         cells.map(|symbol| symbol.chars().next().unwrap_or(' ')).collect()
     };
-    let place = |row: &[char], name: &str| {
-        let wanted: Vec<char> = format!(" {name} ").chars().collect();
-        row.windows(wanted.len()).position(|part| part == wanted)
+    let find = |row: &[char], name: &str| {
+        let pattern: Vec<char> = format!(" {name} ").chars().collect();
+        row.windows(pattern.len()).position(|part| part == pattern)
     };
-    let rows = (3..area.height).map(letters);
+    let rows = (3..area.height).map(chars);
     let all =
-        |row: Vec<char>| nodes.iter().map(|name| place(&row, name)).collect::<Option<Vec<usize>>>();
-    let places = rows.filter_map(all).next().expect("a row with the names of all nodes");
+        |row: Vec<char>| nodes.iter().map(|name| find(&row, name)).collect::<Option<Vec<usize>>>();
+    let positions = rows.filter_map(all).next().expect("a row with the names of all nodes");
     let number = nodes.iter().position(|one| *one == node).expect("a node");
     let narrow = |column: usize| u16::try_from(column).expect("a column");
-    let end = places.get(number + 1).map_or(area.width - 1, |next| narrow(*next) - 2);
-    narrow(places[number]) - 1..=end
+    let end = positions.get(number + 1).map_or(area.width - 1, |next| narrow(*next) - 2);
+    narrow(positions[number]) - 1..=end
 }
 
 const SHOP: [&str; 3] = ["n1", "n2", "n3"];
@@ -70,24 +70,24 @@ const ZONES: [&str; 4] = ["a1", "a2", "b1", "b2"];
 const ALARM: [Tint; 3] = [Tint::Wait, Tint::Lost, Tint::Held];
 
 #[test]
-fn a_calm_cluster_has_no_orange_and_no_red() {
+fn healthy_cluster_has_no_orange_or_red() {
     for size in [(120, 36), (80, 24), (160, 45)] {
         for (name, moment) in [("node-failure", "52900ms"), ("partition", "80s")] {
-            let mut app = at(name, moment, size);
-            let found = speak(&drawn(&mut app), &ALARM);
+            let mut app = open_at(name, moment, size);
+            let found = tinted_cells(&render(&mut app), &ALARM);
             assert!(found.is_empty(), "{name} {size:?}: {found:?}\n{}", screen_text(&mut app));
         }
     }
 }
 
 #[test]
-fn a_cut_has_no_red_and_orange_only_above_its_own_machines() {
+fn partition_colors_only_the_affected_nodes_orange() {
     for size in [(120, 36), (80, 24)] {
-        let mut app = at("partition", "118200ms", size);
-        let buffer = drawn(&mut app);
-        assert!(speak(&buffer, &[Tint::Lost]).is_empty(), "{}", screen_text(&mut app));
+        let mut app = open_at("partition", "118200ms", size);
+        let buffer = render(&mut app);
+        assert!(tinted_cells(&buffer, &[Tint::Lost]).is_empty(), "{}", screen_text(&mut app));
         let (one, two) = (columns(&buffer, &ZONES, "b1"), columns(&buffer, &ZONES, "b2"));
-        let orange = speak(&buffer, &[Tint::Wait, Tint::Held]);
+        let orange = tinted_cells(&buffer, &[Tint::Wait, Tint::Held]);
         assert!(orange.len() > 20, "it cannot be missed");
         let inside = |(x, _): &&(u16, u16)| one.start() <= x && x <= two.end();
         let outside: Vec<_> = orange.iter().filter(|cell| !inside(cell)).collect();
@@ -96,15 +96,15 @@ fn a_cut_has_no_red_and_orange_only_above_its_own_machines() {
 }
 
 #[test]
-fn above_the_customers_all_colour_of_a_crash_stands_in_its_own_column() {
+fn crash_colors_only_the_failed_node_column() {
     for size in [(120, 36), (80, 24)] {
-        let mut app = at("node-failure", "62500ms", size);
-        let buffer = drawn(&mut app);
+        let mut app = open_at("node-failure", "62500ms", size);
+        let buffer = render(&mut app);
         let text = screen_text(&mut app);
         let customers = text.lines().position(|line| line.contains("müşteriler"));
         let customers = customers.expect("the customers' row");
         let column = columns(&buffer, &SHOP, "n2");
-        let found = speak(&buffer, &ALARM);
+        let found = tinted_cells(&buffer, &ALARM);
         let above: Vec<_> = found.iter().filter(|(_, row)| usize::from(*row) < customers).collect();
         assert!(above.len() > 20, "it cannot be missed");
         let outside: Vec<_> = above.iter().filter(|(x, _)| !column.contains(x)).collect();
@@ -114,18 +114,17 @@ fn above_the_customers_all_colour_of_a_crash_stands_in_its_own_column() {
 
 #[test]
 fn a_node_never_moves() {
-    let mut places = std::collections::BTreeSet::new();
+    let mut positions = std::collections::BTreeSet::new();
     for moment in ["52s", "62s", "110s", "420s", "500s"] {
-        let mut app = at("node-failure", moment, (120, 36));
-        let buffer = drawn(&mut app);
-        places.insert(SHOP.map(|node| *columns(&buffer, &SHOP, node).start()));
+        let mut app = open_at("node-failure", moment, (120, 36));
+        let buffer = render(&mut app);
+        positions.insert(SHOP.map(|node| *columns(&buffer, &SHOP, node).start()));
     }
-    assert_eq!(places.len(), 1, "{places:?}");
+    assert_eq!(positions.len(), 1, "{positions:?}");
 }
 
-/// Where the heartbeats of a node are seen.
-fn hearts(app: &mut App, node: &str) -> Vec<u16> {
-    let buffer = drawn(app);
+fn heartbeat_rows(app: &mut App, node: &str) -> Vec<u16> {
+    let buffer = render(app);
     let column = columns(&buffer, &ZONES, node);
     let rows = (8..buffer.area.height)
         .filter(|row| column.clone().any(|column| buffer[(column, *row)].symbol() == "♥"));
@@ -133,29 +132,29 @@ fn hearts(app: &mut App, node: &str) -> Vec<u16> {
 }
 
 #[test]
-fn heartbeats_climb_while_it_plays_and_nothing_moves_while_it_stands() {
-    let mut app = at("partition", "70s", (120, 36));
-    let before = drawn(&mut app);
+fn heartbeats_animate_only_during_playback() {
+    let mut app = open_at("partition", "70s", (120, 36));
+    let before = render(&mut app);
     for _ in 0..20 {
         app.tick(Span::millis(50));
     }
-    assert_eq!(drawn(&mut app), before, "nothing moves while it stands");
+    assert_eq!(render(&mut app), before, "nothing moves while it stands");
     // One virtual second a second.
     app.command(Command::Slower);
     app.press(KeyPress::letter(' '));
-    let mut ways = Vec::new();
+    let mut rows = Vec::new();
     for _ in 0..300 {
         app.tick(Span::millis(40));
-        ways.extend(hearts(&mut app, "a1"));
+        rows.extend(heartbeat_rows(&mut app, "a1"));
     }
-    ways.dedup();
-    assert!(ways.len() >= 3, "it is seen on its way: {ways:?}");
-    assert!(ways[..3].is_sorted_by(|one, next| one > next), "it climbs: {ways:?}");
+    rows.dedup();
+    assert!(rows.len() >= 3, "it is seen on its way: {rows:?}");
+    assert!(rows[..3].is_sorted_by(|one, next| one > next), "it climbs: {rows:?}");
 }
 
 #[test]
-fn the_picture_can_be_kept_still() {
-    let mut app = at("node-failure", "50s", (120, 36));
+fn animation_can_be_disabled() {
+    let mut app = open_at("node-failure", "50s", (120, 36));
     app.command(Command::Motion);
     [Command::Faster; 2].into_iter().for_each(|faster| app.command(faster));
     app.press(KeyPress::letter(' '));
@@ -166,8 +165,8 @@ fn the_picture_can_be_kept_still() {
 }
 
 #[test]
-fn a_long_silence_is_felt() {
-    let mut app = at("node-failure", "62200ms", (120, 36));
+fn playback_advances_visibly_through_idle_periods() {
+    let mut app = open_at("node-failure", "62200ms", (120, 36));
     app.press(KeyPress::letter(' '));
     let mut times = std::collections::BTreeSet::new();
     for _ in 0..80 {
@@ -182,34 +181,33 @@ fn a_long_silence_is_felt() {
     assert!(times.contains(&108), "it ends where something happens: {times:?}");
 }
 
-/// A cluster of its own, at a moment.
-fn of_text(text: &str, moment: &str, look: DisplayOptions) -> App {
-    let mut app = open_text(text, look);
+fn open_text_at(text: &str, moment: &str, options: DisplayOptions) -> App {
+    let mut app = open_text(text, options);
     keys(&mut app, &format!("g {moment} enter"));
     app.hush();
     app
 }
 
 #[test]
-fn a_step_says_what_it_did_and_not_what_was_sent_last() {
-    for (name, before, said) in [
+fn stepping_describes_the_scenario_step_once() {
+    for (name, before, expected) in [
         ("node-failure", "59999ms", "n2 adlı düğüm çöktü."),
         ("rolling-update", "59999ms", "kubectl set image deployment frontend"),
     ] {
-        let mut app = at(name, before, (120, 36));
+        let mut app = open_at(name, before, (120, 36));
         let mut found = Vec::new();
         for _ in 0..4 {
             keys(&mut app, "shift+right");
             found.extend(screen_text(&mut app).lines().nth(1).map(str::to_owned));
         }
-        let times = found.iter().filter(|line| line.contains(said)).count();
+        let times = found.iter().filter(|line| line.contains(expected)).count();
         assert_eq!(times, 1, "{name}: {found:#?}");
     }
 }
 
 #[test]
-fn nothing_is_called_well_before_it_is() {
-    for (name, moment, said) in [
+fn unhealthy_cluster_is_not_reported_as_healthy() {
+    for (name, moment, expected) in [
         ("first-cluster", "2271ms", "Hazır olmayan düğüm var."),
         ("runtime-stopped", "75s", "n2 düğümünde çalışma zamanı çöktü."),
         ("partition", "215s", "2 düğümün döndüğünü henüz bilmiyor"),
@@ -223,14 +221,14 @@ fn nothing_is_called_well_before_it_is() {
         ("leader-election", "62s", "1 üyesi çalışmıyor; çoğunluk ayakta."),
         ("rolling-update", "5m", "frontend v3 podu hazır değil: ImagePullBackOff."),
     ] {
-        let text = screen_text(&mut at(name, moment, (120, 36)));
-        assert!(text.contains(said) && !text.contains("Her şey yolunda"), "{name}: {text}");
+        let text = screen_text(&mut open_at(name, moment, (120, 36)));
+        assert!(text.contains(expected) && !text.contains("Her şey yolunda"), "{name}: {text}");
     }
 }
 
 #[test]
-fn heartbeats_pass_a_dead_containerd() {
-    let mut app = at("runtime-stopped", "75s", (120, 36));
+fn heartbeats_continue_after_a_containerd_crash() {
+    let mut app = open_at("runtime-stopped", "75s", (120, 36));
     let text = screen_text(&mut app);
     assert!(text.contains("✖ runtime çöktü"), "{text}");
     assert!(!text.contains('╵'), "its way is open: {text}");
@@ -238,49 +236,49 @@ fn heartbeats_pass_a_dead_containerd() {
 
 #[test]
 fn two_faults_of_one_moment_have_their_own_lines() {
-    let text = screen_text(&mut at("quorum-loss", "60500ms", (120, 36)));
+    let text = screen_text(&mut open_at("quorum-loss", "60500ms", (120, 36)));
     for note in ["etcd-1 adlı üye çöktü", "etcd-2 adlı üye çöktü"] {
         assert_eq!(text.matches(note).count(), 1, "{note}: {text}");
     }
 }
 
-/// What the panel of causes is about.
-fn asked(app: &mut App) -> Option<String> {
+/// The title of the "why" panel.
+fn why_subject(app: &mut App) -> Option<String> {
     let screen = app.screen();
     let panel = screen.panels.iter().find(|panel| panel.focus == Focus::Why)?;
     Some(panel.page.title.letters())
 }
 
 #[test]
-fn who_asks_why_without_choosing_asks_about_what_has_just_changed() {
-    // The node is given up; a pod is evicted five minutes later, while the node is still dead.
+fn why_without_a_selection_explains_the_latest_change() {
+    // The node is marked Unknown; a pod is evicted five minutes later, while the node is still down.
     for (moment, about) in [("108674ms", "node/n2"), ("80s", "node/n2"), ("52s", "node/n1")] {
-        let mut app = at("node-failure", moment, (120, 36));
+        let mut app = open_at("node-failure", moment, (120, 36));
         keys(&mut app, "w");
-        assert_eq!(asked(&mut app).as_deref(), Some(about), "{moment}");
+        assert_eq!(why_subject(&mut app).as_deref(), Some(about), "{moment}");
     }
-    let mut app = at("quorum-loss", "60500ms", (120, 36));
+    let mut app = open_at("quorum-loss", "60500ms", (120, 36));
     keys(&mut app, "w");
-    assert_eq!(asked(&mut app).as_deref(), Some("etcd-2"), "the last that fell");
+    assert_eq!(why_subject(&mut app).as_deref(), Some("etcd-2"), "the last that fell");
 }
 
 #[test]
-fn on_a_large_screen_the_answer_stands_there_unasked() {
-    // No chapter plays this scenario: its place is free.
+fn large_screen_shows_the_why_panel_automatically() {
+    // No chapter uses this scenario, so the lesson panel is free.
     let text = FULL.replace("400", "40");
-    let look = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
-    let mut app = of_text(&text, "60s", look);
-    let about = asked(&mut app).expect("a panel with the causes");
+    let options = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
+    let mut app = open_text_at(&text, "60s", options);
+    let about = why_subject(&mut app).expect("a panel with the causes");
     assert!(about.starts_with("pod/frontend-"), "{about}\n{}", screen_text(&mut app));
-    let mut app = of_text(&text, "25s", look);
-    assert_eq!(asked(&mut app).as_deref(), Some(""), "there is nothing to ask");
+    let mut app = open_text_at(&text, "25s", options);
+    assert_eq!(why_subject(&mut app).as_deref(), Some(""), "there is nothing to ask");
     let text = screen_text(&mut app);
     assert!(text.contains("─ Event kayıtları ─"), "the room tells what is known: {text}");
 }
 
 #[test]
-fn a_step_without_a_note_says_whom_it_strikes() {
-    let mut app = at("node-upgrade", "10s", (120, 36));
+fn step_without_a_note_names_its_target() {
+    let mut app = open_at("node-upgrade", "10s", (120, 36));
     for key in ["B", "esc g"] {
         keys(&mut app, key);
         let text = screen_text(&mut app);
@@ -290,7 +288,7 @@ fn a_step_without_a_note_says_whom_it_strikes() {
 }
 
 #[test]
-fn zones_have_their_whole_names_and_closed_nodes_their_sign() {
+fn map_shows_full_zone_names_and_cordon_markers() {
     let nodes: String = ["a", "b"]
         .iter()
         .map(|zone| format!("(name: \"{zone}\", count: 10, zone: \"eu-central-1{zone}\"),"))
@@ -299,10 +297,10 @@ fn zones_have_their_whole_names_and_closed_nodes_their_sign() {
         "(title: \"Bölgeler\", until: \"1m\", cluster: (nodes: [{nodes}]), \
          steps: [(at: \"20s\", do: cordon(\"a1\"))])"
     );
-    let look = DisplayOptions { size: (120, 36), ..DisplayOptions::default() };
-    let text = screen_text(&mut of_text(&text, "30s", look));
-    for said in ["eu-central-1a", "eu-central-1b", "⊘ a1", "⊘ 1 pod almaz"] {
-        assert!(text.contains(said), "{said}: {text}");
+    let options = DisplayOptions { size: (120, 36), ..DisplayOptions::default() };
+    let text = screen_text(&mut open_text_at(&text, "30s", options));
+    for expected in ["eu-central-1a", "eu-central-1b", "⊘ a1", "⊘ 1 pod almaz"] {
+        assert!(text.contains(expected), "{expected}: {text}");
     }
 }
 
@@ -321,17 +319,17 @@ const FULL: &str = r#"(
 fn all_waiting_pods_are_counted_and_machines_keep_their_frames() {
     let mono = THEMES.last().expect("a theme without colours");
     for size in [(80, 24), (120, 36), (160, 45)] {
-        let look = DisplayOptions { size, theme: mono, ..DisplayOptions::default() };
-        let mut app = of_text(FULL, "60s", look);
+        let options = DisplayOptions { size, theme: mono, ..DisplayOptions::default() };
+        let mut app = open_text_at(FULL, "60s", options);
         let text = screen_text(&mut app);
         let first = text.lines().next().expect("a sentence");
         let count: Vec<&str> = first.split_whitespace().collect();
         let pods = count.iter().position(|word| *word == "pod").expect("pods wait");
         let count: usize = count[pods - 1].parse().expect("how many");
         assert!((300..400).contains(&count), "{text}");
-        // The rows in a machine say what they are.
+        // The rows inside a machine are labeled.
         assert_eq!(text.matches("işlemci: ").count(), 2, "{size:?}\n{text}");
-        // Below the names of the machines stands one row that closes both.
+        // Both machines have their bottom border on the same row.
         let closed = text.lines().filter(|line| line.matches("╰──").count() == 2);
         assert_eq!(closed.count(), 1, "{size:?}\n{text}");
     }
@@ -346,7 +344,7 @@ fn five_and_seven_members_stay_in_their_boxes() {
                 "(title: \"x\", until: \"2m\", cluster: (control_planes: 1, etcd: {count}, \
                  nodes: [(name: \"n\", count: 1)]), steps: [(at: \"60s\", do: crash(leader(etcd)))])"
             );
-            let mut app = of_text(
+            let mut app = open_text_at(
                 &text,
                 moment,
                 DisplayOptions { size, theme: mono, ..DisplayOptions::default() },
@@ -358,12 +356,12 @@ fn five_and_seven_members_stay_in_their_boxes() {
                 rows.iter().position(|row| row.contains(&'╭')).unwrap_or_else(|| panic!("{text}"));
             let bottom = rows.iter().position(|row| row.contains(&'╰')).expect("their end");
             let ends = |row: &[char], sign| -> Vec<usize> {
-                (0..row.len()).filter(|place| row[*place] == sign).collect()
+                (0..row.len()).filter(|index| row[*index] == sign).collect()
             };
             let (left, right) = (ends(&rows[top], '╭'), ends(&rows[top], '╮'));
             assert_eq!((left.len(), right.len()), (count, count), "{text}");
             for row in &rows[top + 1..bottom] {
-                let sides = left.iter().chain(&right).map(|place| row.get(*place));
+                let sides = left.iter().chain(&right).map(|index| row.get(*index));
                 let whole = sides.into_iter().all(|side| matches!(side, Some('│' | '╎')));
                 assert!(whole, "{count} {moment} {size:?}\n{text}");
             }
@@ -373,13 +371,13 @@ fn five_and_seven_members_stay_in_their_boxes() {
 
 #[test]
 fn the_names_of_the_views_stay_while_they_fit() {
-    let text = screen_text(&mut at("node-failure", "52s", (80, 24)));
+    let text = screen_text(&mut open_at("node-failure", "52s", (80, 24)));
     assert!(text.contains("1 Harita 2 Nesne") && text.contains("9 Metrik"), "{text}");
 }
 
 #[test]
 fn the_names_of_the_views_fit_in_english_too() {
-    let mut app = open("node-failure", DisplayOptions { size: (80, 24), ..English::look() });
+    let mut app = open("node-failure", DisplayOptions { size: (80, 24), ..English::options() });
     for line in ["1", "2"] {
         keys(&mut app, line);
         let text = screen_text(&mut app);
@@ -388,16 +386,16 @@ fn the_names_of_the_views_fit_in_english_too() {
 }
 
 #[test]
-fn machines_are_there_before_kubernetes_knows_of_them() {
-    let text = screen_text(&mut at("first-cluster", "100ms", (80, 24)));
+fn machines_are_drawn_before_their_nodes_register() {
+    let text = screen_text(&mut open_at("first-cluster", "100ms", (80, 24)));
     assert!(text.contains("Küme kuruluyor."), "{text}");
     assert_eq!(text.matches("açılıyor").count(), 3, "{text}");
 }
 
 #[test]
-fn a_silent_node_is_not_the_cause_of_the_next() {
+fn unreachable_node_is_not_shown_as_the_cause_of_another() {
     for (node, other) in [("b1", "b2"), ("b2", "b1")] {
-        let mut app = at("partition", "150s", (80, 45));
+        let mut app = open_at("partition", "150s", (80, 45));
         keys(&mut app, &format!(": nodes space {node} enter w"));
         let text = screen_text(&mut app);
         assert!(text.contains("ağ bölündü") && text.contains("fark etme"), "{text}");
@@ -406,21 +404,22 @@ fn a_silent_node_is_not_the_cause_of_the_next() {
 }
 
 #[test]
-fn an_election_leads_back_to_the_leader_that_fell_silent() {
-    let mut app = at("leader-election", "61337ms", (80, 24));
+fn election_is_traced_back_to_the_leader_crash() {
+    let mut app = open_at("leader-election", "61337ms", (80, 24));
     keys(&mut app, "w");
     let text = screen_text(&mut app);
     let (_, chain) = text.split_once("Neden?").expect("the chain, below its headline");
-    let places = ["lideri seçildi", "aday oldu", "arıza: etcd lideri"].map(|it| chain.find(it));
-    assert!(places[0].is_some() && places.is_sorted(), "{text}");
+    let positions =
+        ["lideri seçildi", "aday oldu", "arıza: etcd lideri"].map(|part| chain.find(part));
+    assert!(positions[0].is_some() && positions.is_sorted(), "{text}");
 }
 
 #[test]
-fn the_bar_says_what_its_keys_do_now() {
+fn key_bar_reflects_the_current_state() {
     let bar = |app: &mut App| screen_text(app).lines().last().unwrap_or_default().to_owned();
-    let mut app = at("node-failure", "52s", (80, 24));
-    let stands = bar(&mut app);
-    assert!(stands.contains("Space oynat") && stands.contains("Tab ders"), "{stands}");
+    let mut app = open_at("node-failure", "52s", (80, 24));
+    let paused = bar(&mut app);
+    assert!(paused.contains("Space oynat") && paused.contains("Tab ders"), "{paused}");
     app.press(KeyPress::letter(' '));
     assert!(bar(&mut app).contains("Space durdur"));
     keys(&mut app, "space tab");
@@ -430,24 +429,24 @@ fn the_bar_says_what_its_keys_do_now() {
 }
 
 #[test]
-fn no_ladder_runs_down_the_margin_of_a_lesson() {
-    let mut app = at("node-failure", "108674ms", (160, 45));
-    let buffer = drawn(&mut app);
+fn lesson_margin_is_not_underlined() {
+    let mut app = open_at("node-failure", "108674ms", (160, 45));
+    let buffer = render(&mut app);
     assert!(screen_text(&mut app).contains('▌'), "a passage is marked");
     for row in 0..buffer.area.height {
         // The lesson's frame, then its margin.
         let margin = [113, 114].map(|column| &buffer[(column, row)]);
-        let rung = |cell: &&Cell| {
+        let is_underlined = |cell: &&Cell| {
             [" ", "▌"].contains(&cell.symbol()) && cell.modifier.contains(Modifier::UNDERLINED)
         };
-        assert!(!margin.iter().any(rung), "row {row}");
+        assert!(!margin.iter().any(is_underlined), "row {row}");
     }
 }
 
 #[test]
-fn two_futures_tell_their_figures_and_fill_their_screen() {
+fn branch_comparison_shows_metrics_and_fills_the_screen() {
     for size in [(120, 36), (160, 45)] {
-        let mut app = at("node-failure", "50s", size);
+        let mut app = open_at("node-failure", "50s", size);
         keys(&mut app, ": ayar space default-unreachable-toleration-seconds=30 enter end f enter");
         let text = screen_text(&mut app);
         let row = text.lines().find(|line| line.contains("database yeniden")).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! `:serve`, with the test in the place of the server.
+//! `:serve`, with the test acting as the server.
 
 use prova::dashboard::app::{App, Effect};
 use prova::kernel::{SimTime, Span};
@@ -6,8 +6,8 @@ use prova::lab::{KubectlProgress, KubectlSession};
 
 use crate::stage::{English, digest_of, keys, open, screen_text};
 
-fn served() -> App {
-    let mut app = open("first-pod", English::look());
+fn serving_app() -> App {
+    let mut app = open("first-pod", English::options());
     keys(&mut app, "g 30s enter : serve enter");
     assert_eq!(app.effects(), [Effect::Serve]);
     app.on_server_started(
@@ -22,21 +22,21 @@ fn served() -> App {
 
 /// A client's command, which must succeed.
 fn client(app: &mut App, line: &str) {
-    let words = prova_kubectl::split(line).expect("words");
-    let mut session = KubectlSession::new(&words).expect("a command");
+    let args = prova_kubectl::split(line).expect("words");
+    let mut session = KubectlSession::new(&args).expect("a command");
     let exited = KubectlProgress::Exited(0);
     assert!(app.serve(|timeline, _| assert_eq!(session.poll(timeline), exited)));
 }
 
 fn is_rewound(app: &mut App) -> bool {
-    let mut told = None;
-    app.serve(|_, is_rewound| told = Some(is_rewound));
-    told.expect("the timeline is lent")
+    let mut result = None;
+    app.serve(|_, is_rewound| result = Some(is_rewound));
+    result.expect("the timeline is lent")
 }
 
 #[test]
 fn the_screen_shows_the_server_and_the_writes_of_its_clients() {
-    let mut app = served();
+    let mut app = serving_app();
     client(&mut app, "create configmap a");
     let screen = screen_text(&mut app);
     assert!(screen.contains("serving 127.0.0.1:1234"), "{screen}");
@@ -49,7 +49,7 @@ fn the_screen_shows_the_server_and_the_writes_of_its_clients() {
 
 #[test]
 fn only_going_back_or_changing_branch_ends_watches() {
-    let mut app = served();
+    let mut app = serving_app();
     client(&mut app, "create configmap a");
     keys(&mut app, "pgdn");
     assert!(!is_rewound(&mut app));
@@ -61,8 +61,8 @@ fn only_going_back_or_changing_branch_ends_watches() {
 }
 
 #[test]
-fn a_write_in_the_past_keeps_the_former_future_as_a_branch() {
-    let mut app = served();
+fn write_after_rewind_keeps_the_old_timeline_as_a_branch() {
+    let mut app = serving_app();
     client(&mut app, "create configmap former");
     keys(&mut app, "g 30s enter");
     client(&mut app, "create configmap latter");
@@ -74,7 +74,7 @@ fn a_write_in_the_past_keeps_the_former_future_as_a_branch() {
 
 #[test]
 fn a_served_run_goes_on_past_its_end_and_saves_as_the_same_run() {
-    let mut app = served();
+    let mut app = serving_app();
     client(&mut app, "create configmap a");
     app.set_speed(10);
     app.set_playing(true);

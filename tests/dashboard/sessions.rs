@@ -1,5 +1,5 @@
-//! Sessions of runs that no file tells: without a step, of manifests alone, with words of the
-//! command line. What is saved plays the same.
+//! Saving sessions that differ from any file: removed steps, manifests alone, command-line overrides. Each
+//! must replay identically.
 
 use std::sync::Arc;
 
@@ -20,46 +20,46 @@ fn digest(plan: Plan) -> Digest {
     Run::new(Arc::new(plan), RunOptions::default()).expect("a run").finish().digest
 }
 
-/// What the command line named, as the program opens it.
-fn named(names: &[&str], overrides: &Overrides) -> (Plan, ScenarioSource) {
-    let loaded = load(names, overrides, &common::Files);
+/// Loads the command-line inputs as the program does.
+fn load_arguments(names: &[&str], overrides: &Overrides) -> (Plan, ScenarioSource) {
+    let loaded = load(names, overrides, &common::RepositoryFiles);
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
-    let written =
-        scenario_source(names, overrides, &plan, &common::Files).expect("a text that plays it");
+    let written = scenario_source(names, overrides, &plan, &common::RepositoryFiles)
+        .expect("a text that plays it");
     (plan, written)
 }
 
-fn opened(plan: Plan, ScenarioSource { name, text }: ScenarioSource) -> App {
+fn open_app(plan: Plan, ScenarioSource { name, text }: ScenarioSource) -> App {
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     let (plan, text) = (Arc::new(plan), Some(text));
     app.open(LoadedScenario { name, text, plan, lesson: None }).expect("a checked plan is built");
     app
 }
 
-/// The session that is saved now plays what the reader saw at the end.
-fn check_saved(app: &mut App, what: &str) -> String {
+/// Asserts that the saved session replays to the current final digest.
+fn check_saved(app: &mut App, context: &str) -> String {
     keys(app, "end");
-    let text = app.session("benim.ron").unwrap_or_else(|| panic!("{what} is not saved"));
-    assert_eq!(Some(digest_of(&text)), app.digest(), "{what}: {text}");
+    let text = app.session("benim.ron").unwrap_or_else(|| panic!("{context} is not saved"));
+    assert_eq!(Some(digest_of(&text)), app.digest(), "{context}: {text}");
     text
 }
 
 #[test]
 fn a_branch_without_a_step_is_saved() {
-    let whole = common::Files.read("scenarios/reconcile.ron").expect("a scenario");
+    let source = common::RepositoryFiles.read("scenarios/reconcile.ron").expect("a scenario");
     let steps = common::plan("reconcile").steps.len();
-    let mut seen = std::collections::BTreeSet::new();
+    let mut digests = std::collections::BTreeSet::new();
     for number in 0..steps {
         let mut app = open("reconcile", DisplayOptions::default());
         keys(&mut app, "c");
         keys(&mut app, &"down ".repeat(2 + number));
         keys(&mut app, "enter");
         let text = check_saved(&mut app, "a branch without a step");
-        assert!(text.lines().count() < whole.lines().count(), "{text}");
-        seen.insert(app.digest().map(|digest| digest.to_string()));
+        assert!(text.lines().count() < source.lines().count(), "{text}");
+        digests.insert(app.digest().map(|digest| digest.to_string()));
     }
-    assert_eq!(seen.len(), steps, "each is another run");
-    // Of a flag, without a step, with an action, without that action.
+    assert_eq!(digests.len(), steps, "each is another run");
+    // Change a flag, remove a step, add an action, then remove that action.
     let mut app = open("node-failure", DisplayOptions::default());
     keys(
         &mut app,
@@ -77,7 +77,7 @@ fn a_branch_without_a_step_is_saved() {
 }
 
 #[test]
-fn manifests_alone_and_words_of_the_command_line_are_saved() {
+fn session_saves_manifests_and_command_line_overrides() {
     let set = vec!["kube-controller-manager.node-monitor-grace-period=20s".to_owned()];
     let all = Overrides {
         seed: Some(3),
@@ -98,9 +98,9 @@ fn manifests_alone_and_words_of_the_command_line_are_saved() {
         (&["scenarios/first-pod.ron", SHOP], &Overrides::default()),
     ];
     for (names, overrides) in cases {
-        let (plan, written) = named(names, overrides);
+        let (plan, written) = load_arguments(names, overrides);
         let text = written.text.clone();
-        let mut app = opened(plan.clone(), written);
+        let mut app = open_app(plan.clone(), written);
         assert_eq!(app.session("benim.ron"), None, "nothing was done: {text}");
         keys(&mut app, "g 15s enter : eylem space crash(target:node(\"n1\"),for:\"20s\") enter");
         check_saved(&mut app, &format!("{names:?} {overrides:?}"));
@@ -109,16 +109,16 @@ fn manifests_alone_and_words_of_the_command_line_are_saved() {
 }
 
 #[test]
-fn a_text_that_plays_something_else_is_not_given_out() {
+fn generated_scenario_must_match_its_plan() {
     let names = ["scenarios/leader-election.ron"];
     let flag = Overrides { nodes: Some(2), ..Overrides::default() };
-    let (_, written_well) = named(&names, &flag);
+    let (_, written_well) = load_arguments(&names, &flag);
     assert!(written_well.text.contains("count: 2"), "{}", written_well.text);
-    // Held against another plan than its own.
+    // Check the text against a different plan.
     let other = Plan::clone(&common::plan("leader-election"));
-    assert_eq!(scenario_source(&names, &flag, &other, &common::Files), None);
-    // A manifest that came through a pipe stands in the text itself.
-    let pipe = common::Files.read(SHOP).expect("a manifest");
+    assert_eq!(scenario_source(&names, &flag, &other, &common::RepositoryFiles), None);
+    // A piped manifest is inlined.
+    let pipe = common::RepositoryFiles.read(SHOP).expect("a manifest");
     let texts = InMemorySources::new().with("stdin.yaml", pipe);
     let loaded = load(&["stdin.yaml"], &Overrides::default(), &texts).value.expect("a plan");
     let piped =
@@ -132,10 +132,10 @@ fn a_text_that_plays_something_else_is_not_given_out() {
 #[test]
 fn a_manifest_that_is_applied_by_hand_is_part_of_the_saved_session() {
     let mut app = open("node-failure", DisplayOptions::default());
-    let words = "apply(\"manifests/shop/frontend.yaml\")";
-    keys(&mut app, &format!("g 15s enter : eylem space {words} enter"));
-    assert_eq!(app.effects(), [Effect::Apply(words.to_owned())]);
-    app.apply(words, &common::Files);
+    let action = "apply(\"manifests/shop/frontend.yaml\")";
+    keys(&mut app, &format!("g 15s enter : eylem space {action} enter"));
+    assert_eq!(app.effects(), [Effect::Apply(action.to_owned())]);
+    app.apply(action, &common::RepositoryFiles);
     assert!(check_saved(&mut app, "an apply").contains("frontend.yaml"));
 }
 
@@ -143,7 +143,7 @@ fn a_manifest_that_is_applied_by_hand_is_part_of_the_saved_session() {
 #[test]
 fn a_session_of_an_older_version_is_read() {
     let name = "tests/samples/session-0.1.0.ron";
-    let loaded = load(&[name], &Overrides::default(), &common::Files);
+    let loaded = load(&[name], &Overrides::default(), &common::RepositoryFiles);
     assert!(!loaded.has_errors(), "{:?}", loaded.diagnostics);
     assert_eq!(loaded.value.expect("a plan").steps.len(), 21);
 }

@@ -1,6 +1,6 @@
-//! An exercise in the dashboard: saved, judged, gone to, compared, hinted at, solved.
+//! Exercises in the dashboard: saving, grading, navigation, comparison, hints and solutions.
 //!
-//! The host is played here, without threads: what it would tell is told at once.
+//! The tests act as the host and deliver its messages synchronously.
 
 use prova::course::embedded_assets;
 use prova::course::embedded_assets::WorkspaceSources;
@@ -17,14 +17,13 @@ use prova::texts::Lang;
 
 use crate::stage::{keys, screen_text, settle};
 
-/// The dashboard with an exercise open, whose file holds a text of the shelf; the further seeds are
-/// still to come.
-pub(crate) fn sit(id: &str, file: &str, look: DisplayOptions) -> App {
-    let mut app = App::new(look, LearnerProgress::default());
+/// Opens an exercise with a built-in file as the submission. The additional seeds are not run yet.
+pub(crate) fn open_exercise(id: &str, file: &str, options: DisplayOptions) -> App {
+    let mut app = App::new(options, LearnerProgress::default());
     app.sit(id).expect("an exercise");
     assert_eq!(app.effects(), [Effect::Sit(id.to_owned())]);
     let exercise =
-        localized_exercise(id, look.lang).and_then(|loaded| loaded.value).expect("an exercise");
+        localized_exercise(id, options.lang).and_then(|loaded| loaded.value).expect("an exercise");
     let shelved = |file: &str| embedded_assets::text(&embedded_assets::path_of(id, file));
     let text = match (exercise.has_hidden_scenario(), file, exercise.files.first()) {
         (true, "start.ron", _) => exercise.start_text(),
@@ -37,7 +36,7 @@ pub(crate) fn sit(id: &str, file: &str, look: DisplayOptions) -> App {
     app
 }
 
-/// What the host does on a save, up to so many further seeds.
+/// Grades a saved file as the host does, on up to `seeds` additional seeds.
 pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
     let lang = app.look().lang;
     let exercise =
@@ -50,26 +49,26 @@ pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
     let disk = disk.with(exercise.desk_file(), text);
     let loaded =
         load_submission(&exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
-    let wrong = prova::course::ron_loader::errors(&loaded, lang);
-    let Some(own) = loaded.value else {
-        app.news(GradingUpdate::Wrong(wrong));
+    let errors = prova::course::ron_loader::errors(&loaded, lang);
+    let Some(submission) = loaded.value else {
+        app.news(GradingUpdate::Wrong(errors));
         return;
     };
-    let tried = attempt(&exercise, own.clone(), lang).expect("judged");
-    let more = tried.wants_seeds();
+    let result = attempt(&exercise, submission.clone(), lang).expect("judged");
+    let more = result.wants_seeds();
     app.news(GradingUpdate::Judged {
         text: text.to_owned(),
-        attempt: Box::new(tried),
+        attempt: Box::new(result),
         saved: true,
     });
     settle(app);
     for seed in MORE_SEEDS.filter(|_| more).take(seeds) {
-        let lines = grade_with_seed(&exercise, &own, seed, lang).expect("judged");
+        let lines = grade_with_seed(&exercise, &submission, seed, lang).expect("judged");
         app.news(GradingUpdate::Seed { seed, lines });
     }
 }
 
-fn said(app: &mut App) -> String {
+fn plain_text(app: &mut App) -> String {
     sentences(&app.screen()).join("\n")
 }
 
@@ -77,20 +76,22 @@ fn said(app: &mut App) -> String {
 fn golden_screens_of_an_exercise() {
     for lang in [Lang::Tr, Lang::En] {
         for size in [(60, 16), (80, 24), (120, 36), (160, 45)] {
-            let look = DisplayOptions { lang, size, ..DisplayOptions::default() };
-            let mut app = sit("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", look);
+            let options = DisplayOptions { lang, size, ..DisplayOptions::default() };
+            let mut app = open_exercise("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", options);
             let name = format!("task-{}x{}-{}", size.0, size.1, lang.code());
             insta::assert_snapshot!(name, screen_text(&mut app));
         }
     }
-    let mut open = sit("14-a-dugum-zaman-cizgisi", "start.ron", DisplayOptions::default());
+    let mut open =
+        open_exercise("14-a-dugum-zaman-cizgisi", "start.ron", DisplayOptions::default());
     insta::assert_snapshot!("task-predict", screen_text(&mut open));
-    let mut right = sit("14-a-dugum-zaman-cizgisi", "solution.ron", DisplayOptions::default());
+    let mut right =
+        open_exercise("14-a-dugum-zaman-cizgisi", "solution.ron", DisplayOptions::default());
     insta::assert_snapshot!("task-predicted", screen_text(&mut right));
-    let mut list = sit("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
+    let mut list = open_exercise("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut list, "l");
     insta::assert_snapshot!("task-list", screen_text(&mut list));
-    let mut done = sit("14-b-alarmi-kisalt", "solution.ron", DisplayOptions::default());
+    let mut done = open_exercise("14-b-alarmi-kisalt", "solution.ron", DisplayOptions::default());
     insta::assert_snapshot!("task-done", screen_text(&mut done));
 }
 
@@ -98,8 +99,8 @@ fn golden_screens_of_an_exercise() {
 #[test]
 fn manual_samples_include_an_exercise() {
     let page = "book/manual/exercises.md";
-    let look = DisplayOptions { lang: Lang::En, ..DisplayOptions::default() };
-    let mut app = sit("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", look);
+    let options = DisplayOptions { lang: Lang::En, ..DisplayOptions::default() };
+    let mut app = open_exercise("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", options);
     let drawn = screen_text(&mut app);
     let text = std::fs::read_to_string(page).expect("the page");
     let from = text.find("```learn\n").expect("a block") + "```learn\n".len();
@@ -112,25 +113,26 @@ fn manual_samples_include_an_exercise() {
 }
 
 #[test]
-fn the_violation_is_gone_to_asked_about_and_left_again() {
-    let mut app = sit("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", DisplayOptions::default());
+fn learner_can_jump_to_and_explain_a_violation() {
+    let mut app =
+        open_exercise("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", DisplayOptions::default());
     keys(&mut app, "g");
     settle(&mut app);
-    let text = said(&mut app);
+    let text = plain_text(&mut app);
     // The further run cuts n3 off at 180 s; a toleration that is too short ends before it is back.
     let at = seconds(&text);
     assert!((180..260).contains(&at), "{at}: {text}");
     assert!(text.contains("dalgalanma"), "{text}");
     keys(&mut app, "esc");
-    assert!(said(&mut app).contains("Görev"), "Esc leads back to the task");
+    assert!(plain_text(&mut app).contains("Görev"), "Esc leads back to the task");
     keys(&mut app, "w");
-    let why = said(&mut app);
-    assert!(why.contains("Neden?"), "{why}");
+    let error = plain_text(&mut app);
+    assert!(error.contains("Neden?"), "{error}");
 }
 
 /// The virtual second of the top line.
-fn seconds(said: &str) -> u64 {
-    let word = said.split_whitespace().find(|word| word.contains(",000") || word.contains(','));
+fn seconds(text: &str) -> u64 {
+    let word = text.split_whitespace().find(|word| word.contains(",000") || word.contains(','));
     let whole = word.and_then(|word| word.split(',').next()).unwrap_or_default();
     whole.parse().unwrap_or_default()
 }
@@ -138,18 +140,18 @@ fn seconds(said: &str) -> u64 {
 #[test]
 fn a_prediction_opens_the_run_and_is_written_into_the_learners_own_file() {
     let id = "14-a-dugum-zaman-cizgisi";
-    let mut app = sit(id, "start.ron", DisplayOptions::default());
+    let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     assert_eq!(app.digest(), None, "nothing is played before the bets are placed");
     keys(&mut app, "g");
     assert_eq!(app.digest(), None);
     let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
-    let mut held = start.to_owned();
+    let mut content = start.to_owned();
     for answer in ["48,5", "350", "12"] {
         keys(&mut app, "enter");
         app.paste(answer);
         keys(&mut app, "enter");
-        let wanted = app.effects().into_iter().find_map(|effect| match effect {
-            Effect::Answer { name, value, .. } => with_field(&held, &[&name], &value),
+        let expected = app.effects().into_iter().find_map(|effect| match effect {
+            Effect::Answer { name, value, .. } => with_field(&content, &[&name], &value),
             Effect::Quit
             | Effect::Sit(_)
             | Effect::Again
@@ -165,15 +167,15 @@ fn a_prediction_opens_the_run_and_is_written_into_the_learners_own_file() {
             | Effect::Write { .. }
             | Effect::Save { .. } => None,
         });
-        let text = wanted.expect("an answer to write");
+        let text = expected.expect("an answer to write");
         assert!(text.starts_with("// Saniye olarak"), "comments stay: {text}");
         save(&mut app, id, &text, 0);
-        held = text;
+        content = text;
     }
     assert!(app.digest().is_some(), "the run is open");
-    let text = said(&mut app);
+    let text = plain_text(&mut app);
     assert!(text.contains("tahmin 48,5 s · olan"), "{text}");
-    // What was wrong is still to be found: the run is open.
+    // A wrong answer does not reveal the correct one.
     assert!(text.contains("12 s: doğrusu daha büyük") && !text.contains("olan 35"), "{text}");
     let record = &app.progress().exercises[id];
     assert_eq!((record.attempts, record.state), (1, ExerciseState::Tried));
@@ -185,18 +187,18 @@ fn a_prediction_opens_the_run_and_is_written_into_the_learners_own_file() {
     keys(&mut app, "enter");
     app.paste("352");
     keys(&mut app, "enter");
-    save(&mut app, id, &held.replace("hazir: 12", "hazir: 352"), 0);
-    let text = said(&mut app);
+    save(&mut app, id, &content.replace("hazir: 12", "hazir: 352"), 0);
+    let text = plain_text(&mut app);
     assert!(text.contains("ilk tahmininiz: 12") && text.contains("Gerçek kümelerde"), "{text}");
-    // What is solved is followed by the next.
+    // After a solved exercise, Enter opens the next one.
     keys(&mut app, "enter");
     assert!(app.effects().iter().any(|effect| matches!(effect, Effect::Sit(next) if next != id)));
 }
 
 #[test]
-fn what_is_done_on_the_map_can_be_written_into_the_learners_file() {
+fn map_actions_can_be_saved_to_the_exercise_file() {
     let id = "03-b-suc-ortagi-yok";
-    let mut app = sit(id, "start.ron", DisplayOptions::default());
+    let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "tab g 4900ms enter : eylem space crash(kubelet(\"n1\")) enter enter");
     let written = app
         .effects()
@@ -206,8 +208,8 @@ fn what_is_done_on_the_map_can_be_written_into_the_learners_file() {
     assert!(text.contains("4900ms") && text.contains("crash(kubelet(\"n1\"))"), "{text}");
     save(&mut app, id, &text, 20);
     assert_eq!(app.progress().state(id), ExerciseState::Done, "{text}");
-    // Where the steps are the difficulty, nothing is offered.
-    let mut app = sit("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
+    // Nothing is offered if the exercise's steps are fixed.
+    let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut app, "tab : eylem space crash(node(\"n1\")) enter");
     assert!(app.screen().overlay.is_none());
 }
@@ -215,7 +217,7 @@ fn what_is_done_on_the_map_can_be_written_into_the_learners_file() {
 #[test]
 fn an_order_is_answered_by_numbers() {
     for typed in ["3,5,2,1,4", "3 5 2 1 4", "35214"] {
-        let mut app = sit("03-a-sirala", "start.ron", DisplayOptions::default());
+        let mut app = open_exercise("03-a-sirala", "start.ron", DisplayOptions::default());
         keys(&mut app, "enter");
         app.paste(typed);
         keys(&mut app, "enter");
@@ -228,28 +230,29 @@ fn an_order_is_answered_by_numbers() {
 }
 
 #[test]
-fn nothing_that_is_asked_stands_on_the_timeline_or_in_the_lesson() {
-    for (id, told) in [("02-b-kim-canli", "fark edildi"), ("14-c-iki-kopya", "kavuşma")] {
-        let mut app = sit(id, "start.ron", DisplayOptions::default());
+fn timeline_and_lesson_do_not_reveal_answers() {
+    for (id, spoiler) in [("02-b-kim-canli", "fark edildi"), ("14-c-iki-kopya", "kavuşma")] {
+        let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
         for line in ["", "tab", "tab", "B", "esc c", "esc f", "esc end", "B", "esc tab", "tab", "3"]
         {
             keys(&mut app, line);
-            let said = said(&mut app).replace("saniyede fark edildi?", "");
-            assert!(!said.contains(told), "{id} {line}: {said}");
+            let text = plain_text(&mut app).replace("saniyede fark edildi?", "");
+            assert!(!text.contains(spoiler), "{id} {line}: {text}");
         }
     }
 }
 
 #[test]
-fn an_action_on_the_run_of_a_case_leaves_the_judged_run_alone() {
-    let mut app = sit("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", DisplayOptions::default());
+fn user_action_does_not_change_the_graded_run() {
+    let mut app =
+        open_exercise("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", DisplayOptions::default());
     keys(&mut app, "g");
     let judged = app.digest();
     keys(&mut app, ": eylem space crash(target:node(\"n1\"),for:\"5s\") enter");
-    assert!(said(&mut app).contains("dal 3"), "a branch of its own");
+    assert!(plain_text(&mut app).contains("dal 3"), "a branch of its own");
     keys(&mut app, "esc esc esc g");
     settle(&mut app);
-    assert_eq!(app.digest(), judged, "{}", said(&mut app));
+    assert_eq!(app.digest(), judged, "{}", plain_text(&mut app));
     let opened = app.done();
     keys(&mut app, "l");
     app.paste("02-a");
@@ -264,7 +267,7 @@ fn an_action_on_the_run_of_a_case_leaves_the_judged_run_alone() {
 fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
     let id = "14-a-dugum-zaman-cizgisi";
     let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
-    let mut app = sit(id, "start.ron", DisplayOptions::default());
+    let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "enter");
     app.paste("48");
     save(&mut app, id, &start.replace("hazir: None", "hazir: 9"), 0);
@@ -273,7 +276,7 @@ fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
         matches!(effect, Effect::Answer { name, value, .. } if name == "fark_edilme" && value == "48")
     });
     assert!(written, "the answer goes into the file as it is then");
-    let mut app = sit("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
+    let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut app, "tab v");
     let text = embedded_assets::text(&embedded_assets::path_of("14-b-alarmi-kisalt", "start.ron"))
         .expect("a start");
@@ -284,83 +287,84 @@ fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
 #[test]
 fn a_save_keeps_the_readers_own_bookmarks() {
     let id = "14-b-alarmi-kisalt";
-    let mut app = sit(id, "start.ron", DisplayOptions::default());
+    let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "tab g 1 0 0 s enter b");
     app.paste("buraya dön");
     keys(&mut app, "enter");
     let text = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
     save(&mut app, id, &text.replace("50s", "49s"), 0);
     keys(&mut app, "tab B");
-    let screen = said(&mut app);
+    let screen = plain_text(&mut app);
     assert!(screen.contains("buraya dön"), "{screen}");
 }
 
 #[test]
 fn a_solution_is_done_after_all_seeds_and_then_shown() {
     let id = "14-b-alarmi-kisalt";
-    let mut app = sit(id, "start.ron", DisplayOptions::default());
+    let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "s");
-    assert!(said(&mut app).contains("bitince gösterilir"));
+    assert!(plain_text(&mut app).contains("bitince gösterilir"));
     let solution =
         embedded_assets::text(&embedded_assets::path_of(id, "solution.ron")).expect("a solution");
     save(&mut app, id, solution, 20);
     assert_eq!(app.progress().state(id), ExerciseState::Done);
     assert_eq!(app.progress().exercises[id].seeds, 20);
-    assert!(said(&mut app).contains("geçti: 20/20 tohum"));
+    assert!(plain_text(&mut app).contains("geçti: 20/20 tohum"));
     keys(&mut app, "s");
-    assert!(said(&mut app).contains("tolerationSeconds"));
-    // Nothing failed: the keys mean what they mean everywhere.
+    assert!(plain_text(&mut app).contains("tolerationSeconds"));
+    // With no failure, the keys have their normal functions.
     keys(&mut app, "esc f");
-    assert!(said(&mut app).contains("Neyle karşılaştırılsın?"), "{}", said(&mut app));
+    assert!(plain_text(&mut app).contains("Neyle karşılaştırılsın?"), "{}", plain_text(&mut app));
     keys(&mut app, "esc w");
-    assert!(said(&mut app).contains("Neden?"), "{}", said(&mut app));
+    assert!(plain_text(&mut app).contains("Neden?"), "{}", plain_text(&mut app));
 }
 
 #[test]
-fn every_hint_is_a_rung_and_the_last_says_so() {
-    let mut app = sit("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
-    for rung in 1..=4 {
+fn hints_are_revealed_one_level_at_a_time() {
+    let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
+    for level in 1..=4 {
         keys(&mut app, "h");
-        let text = said(&mut app);
-        assert!(text.contains(&format!("ipucu {rung}/4")), "{text}");
-        assert!(!text.contains(&format!("ipucu {}/4", rung + 1)), "{text}");
+        let text = plain_text(&mut app);
+        assert!(text.contains(&format!("ipucu {level}/4")), "{text}");
+        assert!(!text.contains(&format!("ipucu {}/4", level + 1)), "{text}");
         keys(&mut app, "esc");
-        assert_eq!(app.progress().exercises["14-b-alarmi-kisalt"].hint, rung);
+        assert_eq!(app.progress().exercises["14-b-alarmi-kisalt"].hint, level);
     }
     keys(&mut app, "h");
-    assert!(said(&mut app).contains("Başka ipucu yok"));
+    assert!(plain_text(&mut app).contains("Başka ipucu yok"));
 }
 
 #[test]
-fn a_broken_file_is_told_with_its_place_and_the_next_save_is_judged() {
+fn invalid_file_shows_its_error_line_and_can_be_fixed() {
     let id = "14-b-alarmi-kisalt";
-    let mut app = sit(id, "start.ron", DisplayOptions::default());
+    let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     save(&mut app, id, "(\n  title: \"x\",\n  untl: \"5m\",\n)\n", 0);
-    let text = said(&mut app);
+    let text = plain_text(&mut app);
     assert!(text.contains("dosya geçersiz") && text.contains("untl"), "{text}");
     assert!(text.contains("Kaydedilen dosya geçersiz: satır 3: "), "{text}");
     keys(&mut app, "g w f h esc");
     let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
     save(&mut app, id, start, 0);
-    assert!(said(&mut app).contains("tuttu"));
+    assert!(plain_text(&mut app).contains("tuttu"));
 }
 
 #[test]
-fn a_file_without_its_difficulty_gets_the_note_and_no_seeds() {
-    let mut app = sit("14-b-alarmi-kisalt", "yanlis-adim-yok.ron", DisplayOptions::default());
-    let text = said(&mut app);
+fn removing_the_fault_shows_a_note_and_skips_other_seeds() {
+    let mut app =
+        open_exercise("14-b-alarmi-kisalt", "yanlis-adim-yok.ron", DisplayOptions::default());
+    let text = plain_text(&mut app);
     assert!(text.contains("Arızayı silmek onu onarmak değildir"), "{text}");
     assert!(!text.contains("tohumlar:") && !text.contains("20 tohumun"), "{text}");
 }
 
 #[test]
-fn a_lucky_solution_is_compared_with_a_seed_that_passes() {
-    // The solution's verdict, told as if seed 13 had failed: chance cannot be had on demand.
+fn failing_seed_is_compared_with_a_passing_one() {
+    // Fake a failure on seed 13, since a real one cannot be produced on demand.
     let id = "14-b-alarmi-kisalt";
     let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
-    let own = load_embedded(&exercise, "solution.ron").value.expect("a solution");
-    let tried = attempt(&exercise, own, Lang::Tr).expect("judged");
-    let mut lines = tried.verdict.lines.clone();
+    let submission = load_embedded(&exercise, "solution.ron").value.expect("a solution");
+    let result = attempt(&exercise, submission, Lang::Tr).expect("judged");
+    let mut lines = result.verdict.lines.clone();
     lines[1].held = false;
     lines[1].at = Some(SimTime::from_secs(215));
     lines[1].seen = "hazır olan 0".to_owned();
@@ -369,17 +373,17 @@ fn a_lucky_solution_is_compared_with_a_seed_that_passes() {
         .to_owned();
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
-    app.news(GradingUpdate::Judged { text, attempt: Box::new(tried), saved: true });
+    app.news(GradingUpdate::Judged { text, attempt: Box::new(result), saved: true });
     for seed in MORE_SEEDS {
         let lines = if seed == 13 { lines.clone() } else { Vec::new() };
         app.news(GradingUpdate::Seed { seed, lines });
     }
     assert_eq!(app.progress().state(id), ExerciseState::Tried);
-    let text = said(&mut app);
+    let text = plain_text(&mut app);
     assert!(text.contains("13 numaralı tohumda tutmadı"), "{text}");
     keys(&mut app, "f");
     settle(&mut app);
-    let text = said(&mut app);
+    let text = plain_text(&mut app);
     assert!(text.contains("Fark") && text.contains("tohum 13"), "{text}");
     assert_eq!(seconds(&text), 215, "{text}");
 }
@@ -391,34 +395,35 @@ fn every_exercise_opens_at_every_size_with_every_file() {
         if loaded.program.is_some() {
             // A program is written, compiled and played on the command line.
             let refused = App::new(DisplayOptions::default(), LearnerProgress::default()).sit(id);
-            assert!(refused.is_err_and(|why| why.contains(&format!("prova learn {id}"))));
+            assert!(refused.is_err_and(|error| error.contains(&format!("prova learn {id}"))));
             continue;
         }
         for file in ["start.ron", "solution.ron"] {
-            let mut app = sit(id, file, DisplayOptions::default());
+            let mut app = open_exercise(id, file, DisplayOptions::default());
             for size in [(40, 8), (60, 16), (80, 24), (120, 36), (160, 45)] {
                 app.resize(size.0, size.1);
                 assert!(!screen_text(&mut app).is_empty());
             }
             keys(&mut app, "g 1 2 tab tab tab l esc h esc");
-            let done =
-                exercise(id).and_then(|it| it.value).is_some_and(|it| !it.needs_more_seeds());
-            let wanted = if done && file == "solution.ron" {
+            let done = exercise(id)
+                .and_then(|loaded| loaded.value)
+                .is_some_and(|loaded| !loaded.needs_more_seeds());
+            let expected = if done && file == "solution.ron" {
                 ExerciseState::Done
             } else {
                 ExerciseState::Tried
             };
             let open = app.progress().exercises[id].attempts == 0;
-            let wanted = if open { ExerciseState::New } else { wanted };
-            assert_eq!(app.progress().state(id), wanted, "{id} {file}");
+            let expected = if open { ExerciseState::New } else { expected };
+            assert_eq!(app.progress().state(id), expected, "{id} {file}");
         }
     }
 }
 
 #[test]
-fn the_reasons_of_right_answers_come_into_sight() {
+fn explanations_scroll_into_view_after_correct_answers() {
     let id = "14-a-dugum-zaman-cizgisi";
-    let mut app = sit(id, "start.ron", DisplayOptions::default());
+    let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     save(&mut app, id, "(fark_edilme: 49, tahliye: 349, hazir: 353)", 0);
     let text = screen_text(&mut app);
     assert!(text.contains("Neden böyle oldu?") && text.contains("Gerçek kümelerde"), "{text}");
@@ -428,8 +433,8 @@ fn the_reasons_of_right_answers_come_into_sight() {
 fn before_the_first_attempt_a_repair_opens_at_the_top_of_its_task() {
     let id = "14-b-alarmi-kisalt";
     let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
-    let own = load_embedded(&exercise, "start").value.expect("its start");
-    let attempt = Box::new(attempt(&exercise, own, Lang::Tr).expect("judged"));
+    let submission = load_embedded(&exercise, "start").value.expect("its start");
+    let attempt = Box::new(attempt(&exercise, submission, Lang::Tr).expect("judged"));
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
     app.news(GradingUpdate::Judged { text: exercise.start_text(), attempt, saved: false });
@@ -441,10 +446,12 @@ fn before_the_first_attempt_a_repair_opens_at_the_top_of_its_task() {
 
 #[test]
 fn a_failed_check_of_several_parts_names_the_object_of_the_part_that_failed() {
-    let exercise = exercise("10-x-kesilmeyen-faturalar").and_then(|it| it.value).expect("it");
-    let own = load_embedded(&exercise, "start").value.expect("its start");
-    let lines =
-        prova::course::grade_submission(&exercise, &own, None, Lang::En).expect("judged").lines;
+    let exercise =
+        exercise("10-x-kesilmeyen-faturalar").and_then(|loaded| loaded.value).expect("it");
+    let submission = load_embedded(&exercise, "start").value.expect("its start");
+    let lines = prova::course::grade_submission(&exercise, &submission, None, Lang::En)
+        .expect("judged")
+        .lines;
     let line = lines.iter().find(|line| line.name == "yenilenir").expect("the check");
     assert!(line.seen.starts_with("rolled_out(deployment/fatura)"), "{line:?}");
     assert_eq!(line.object.as_deref(), Some("deployment/fatura"));

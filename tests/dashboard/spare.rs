@@ -1,18 +1,18 @@
-//! A large screen is used: what a page leaves empty shows what the chosen line opens, and what happened.
+//! On a large screen, spare space shows details of the selected row and recent events.
 
 use prova::dashboard::app::DisplayOptions;
 
 use crate::stage::{keys, open, screen_text};
 
-/// The cells of the largest rectangle in which nothing stands.
-fn largest_blank(screen: &str, wide: usize) -> usize {
-    let (mut heights, mut largest) = (vec![0; wide], 0);
+/// The area of the largest blank rectangle.
+fn largest_blank(screen: &str, width: usize) -> usize {
+    let (mut heights, mut largest) = (vec![0; width], 0);
     for row in screen.lines() {
-        let mut letters = row.chars();
+        let mut chars = row.chars();
         for height in &mut heights {
-            *height = if letters.next().is_none_or(|own| own == ' ') { *height + 1 } else { 0 };
+            *height = if chars.next().is_none_or(|ch| ch == ' ') { *height + 1 } else { 0 };
         }
-        for left in 0..wide {
+        for left in 0..width {
             let mut low = usize::MAX;
             for (count, height) in heights[left..].iter().enumerate() {
                 low = low.min(*height);
@@ -46,9 +46,9 @@ fn no_view_leaves_a_quarter_of_the_screen_empty() {
         for view in views {
             keys(&mut app, &format!("1 {} {view}", &view[..1].replace(':', "1")));
             app.hush();
-            let (wide, high, text) =
+            let (width, height, text) =
                 (usize::from(size.0), usize::from(size.1), screen_text(&mut app));
-            if 4 * largest_blank(&text, wide) >= wide * high {
+            if 4 * largest_blank(&text, width) >= width * height {
                 empty.push(format!("{view}\n{text}"));
             }
         }
@@ -57,7 +57,7 @@ fn no_view_leaves_a_quarter_of_the_screen_empty() {
 }
 
 #[test]
-fn the_spare_room_follows_the_chosen_line() {
+fn preview_follows_the_selected_row() {
     let mut app =
         open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     keys(&mut app, "g 120s enter 2 down");
@@ -84,7 +84,7 @@ fn no_view_cuts_a_word_on_a_large_screen() {
 }
 
 #[test]
-fn what_repeats_itself_is_one_line_until_it_is_asked_for() {
+fn repeated_rows_are_collapsed_until_filtered() {
     let mut app =
         open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     let mut rows = |pressed: &str, word: &str| {

@@ -1,4 +1,4 @@
-//! What the tests of the dashboard share: an open scenario, keys, and the screen as text.
+//! Shared helpers for dashboard tests.
 
 use std::collections::BTreeMap;
 
@@ -18,42 +18,47 @@ use prova::texts::Lang;
 
 use crate::common;
 
-/// The English look.
+/// Display options for English.
 pub(crate) struct English;
 
 impl English {
-    pub(crate) fn look() -> DisplayOptions {
+    pub(crate) fn options() -> DisplayOptions {
         DisplayOptions { lang: Lang::En, ..DisplayOptions::default() }
     }
 }
 
 /// The dashboard with a scenario open.
-pub(crate) fn open(name: &str, look: DisplayOptions) -> App {
+pub(crate) fn open(name: &str, options: DisplayOptions) -> App {
     let file = format!("scenarios/{name}.ron");
-    let text = common::Files.read(&file).ok();
+    let text = common::RepositoryFiles.read(&file).ok();
     let mut plan = std::sync::Arc::unwrap_or_clone(common::plan(name));
-    ScenarioTranslations::of(look.lang).put_into(&mut plan);
-    opened(file, text, std::sync::Arc::new(plan), look)
+    ScenarioTranslations::of(options.lang).put_into(&mut plan);
+    open_plan(file, text, std::sync::Arc::new(plan), options)
 }
 
-/// The dashboard with a scenario that is no file.
-pub(crate) fn open_text(text: &str, look: DisplayOptions) -> App {
-    opened("benim.ron".to_owned(), Some(text.to_owned()), std::sync::Arc::new(planned(text)), look)
+/// Opens a scenario from its text.
+pub(crate) fn open_text(text: &str, options: DisplayOptions) -> App {
+    open_plan(
+        "benim.ron".to_owned(),
+        Some(text.to_owned()),
+        std::sync::Arc::new(load_plan(text)),
+        options,
+    )
 }
 
-fn opened(
+fn open_plan(
     file: String,
     text: Option<String>,
     plan: std::sync::Arc<Plan>,
-    look: DisplayOptions,
+    options: DisplayOptions,
 ) -> App {
-    let mut app = App::new(look, LearnerProgress::default());
+    let mut app = App::new(options, LearnerProgress::default());
     app.open(LoadedScenario { name: file, text, plan, lesson: None })
         .expect("a checked plan is built");
     app
 }
 
-/// Keys, one after the other; journeys end before the next key.
+/// Presses each key and waits for any seek to finish.
 pub(crate) fn keys(app: &mut App, line: &str) {
     for press in parse_key_sequence(line) {
         app.press(press);
@@ -61,20 +66,19 @@ pub(crate) fn keys(app: &mut App, line: &str) {
     }
 }
 
-/// Every journey ends.
+/// Waits for the current seek to finish.
 pub(crate) fn settle(app: &mut App) {
     while app.is_chasing() {
         app.tick(Span::ZERO);
     }
 }
 
-/// The screen's letters.
 pub(crate) fn screen_text(app: &mut App) -> String {
     let theme = app.look().theme;
     text(&cells(&app.screen(), theme))
 }
 
-/// The pod that was created last, as a stop; the page need not show it.
+/// The newest database pod as a selection target; it need not be visible.
 pub(crate) fn newest_pod(app: &mut App) -> LineSelection {
     use prova::dashboard::key_press::{Key, KeyPress};
     // The list of pods is opened, as a reader would.
@@ -82,8 +86,8 @@ pub(crate) fn newest_pod(app: &mut App) -> LineSelection {
     let row = Target::Named("kind/Pod".to_owned());
     app.point(kinds.panels[0].focus, &LineSelection::On(row));
     app.press(KeyPress::of(Key::Enter));
-    let seen = app.screen();
-    let page = &seen.panels[0].page;
+    let screen = app.screen();
+    let page = &screen.panels[0].page;
     let is_database = |target: &&Target| {
         let Target::Object(Kind::Pod, key) = target else { return false };
         key.name.starts_with("database")
@@ -93,39 +97,37 @@ pub(crate) fn newest_pod(app: &mut App) -> LineSelection {
     LineSelection::On(newest.clone())
 }
 
-/// The digest of a scenario's text, played from its own place.
+/// Runs a scenario text and returns its digest.
 pub(crate) fn digest_of(scenario: &str) -> Digest {
-    let plan = std::sync::Arc::new(planned(scenario));
+    let plan = std::sync::Arc::new(load_plan(scenario));
     Run::new(plan, RunOptions::default()).expect("a run").finish().digest
 }
 
-/// A scenario's text as a plan.
-pub(crate) fn planned(scenario: &str) -> Plan {
-    struct Here(BTreeMap<String, String>);
-    impl Sources for Here {
+pub(crate) fn load_plan(scenario: &str) -> Plan {
+    struct OverlaySources(BTreeMap<String, String>);
+    impl Sources for OverlaySources {
         fn read(&self, name: &str) -> Result<String, ReadError> {
-            self.0.get(name).cloned().map_or_else(|| common::Files.read(name), Ok)
+            self.0.get(name).cloned().map_or_else(|| common::RepositoryFiles.read(name), Ok)
         }
     }
     let texts = BTreeMap::from([("benim.ron".to_owned(), scenario.to_owned())]);
-    let loaded = load(&["benim.ron"], &Overrides::default(), &Here(texts));
-    let found: Vec<String> = loaded.diagnostics.iter().map(|one| format!("{one:?}")).collect();
+    let loaded = load(&["benim.ron"], &Overrides::default(), &OverlaySources(texts));
+    let found: Vec<String> =
+        loaded.diagnostics.iter().map(|diagnostic| format!("{diagnostic:?}")).collect();
     loaded.value.unwrap_or_else(|| panic!("{}\n{scenario}", found.join("\n")))
 }
 
-/// The heads of all tables of a page.
-pub(crate) fn heads(page: &Page) -> String {
+/// The column headers of all tables on a page.
+pub(crate) fn headers(page: &Page) -> String {
     let tables = page
         .blocks
         .iter()
         .filter_map(|block| if let Block::Table(table) = block { Some(table) } else { None });
-    let heads = tables.flat_map(|table| &table.columns).map(|column| column.head.as_str());
-    heads.collect::<Vec<_>>().join(" ")
+    let headers = tables.flat_map(|table| &table.columns).map(|column| column.head.as_str());
+    headers.collect::<Vec<_>>().join(" ")
 }
 
-/// Whether something on the screen is a word (not a frame, a bar, a part of one that was cut or
-/// broken).
+/// Whether a screen token is a whole word, and not a border, a bar or a truncated word.
 pub(crate) fn is_word(word: &str) -> bool {
-    word.chars().all(|letter| letter.is_alphanumeric() || "-./:=".contains(letter))
-        && !word.ends_with('-')
+    word.chars().all(|ch| ch.is_alphanumeric() || "-./:=".contains(ch)) && !word.ends_with('-')
 }

@@ -1,11 +1,11 @@
-//! What the map says is so, `w` asks about it, and a lesson tells nothing too early.
+//! The map's headline is accurate, `w` explains it, and lessons reveal nothing early.
 
 use prova::dashboard::app::DisplayOptions;
 
 use crate::stage::{keys, open, screen_text};
 
 #[test]
-fn the_map_is_not_calm_while_work_is_left_undone() {
+fn map_reports_degraded_states() {
     let rows = [
         ("operator", "220s", "pod eksik."),
         ("high-availability", "65s", "▲ API sunucusu 2/3"),
@@ -18,33 +18,33 @@ fn the_map_is_not_calm_while_work_is_left_undone() {
         ("node-shutdown", "75s", "n2 kapatıldı"),
         ("component-accounts", "50s", "generic-garbage-collector işini yapamıyor"),
     ];
-    for (scenario, at, said) in rows {
+    for (scenario, at, expected) in rows {
         let mut app =
             open(scenario, DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
         keys(&mut app, &format!("g {at} enter 1"));
         let text = screen_text(&mut app);
-        assert!(text.contains(said), "{text}");
+        assert!(text.contains(expected), "{text}");
     }
 }
 
 #[test]
-fn why_is_asked_of_what_the_sentence_speaks_of() {
+fn why_explains_the_subject_of_the_headline() {
     let rows = [
         ("rolling-update", "70s", "Neden?  pod/frontend"),
         ("cluster-dns", "75s", "isteği"),
         ("refused-pods", "75s", "FailedCreate"),
     ];
-    for (scenario, at, said) in rows {
+    for (scenario, at, expected) in rows {
         let mut app =
             open(scenario, DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
         keys(&mut app, &format!("g {at} enter 1 w"));
         let text = screen_text(&mut app);
-        assert!(text.contains(said) && !text.contains("Neden?  node/"), "{text}");
+        assert!(text.contains(expected) && !text.contains("Neden?  node/"), "{text}");
     }
 }
 
 #[test]
-fn why_beside_a_lesson_is_asked_of_the_map() {
+fn why_targets_the_map_while_a_lesson_has_focus() {
     let mut app =
         open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     keys(&mut app, "g 109s enter tab w");
@@ -75,19 +75,19 @@ fn a_machine_outlives_its_node() {
 }
 
 #[test]
-fn who_has_no_vote_is_no_follower() {
-    for (at, said) in [("105s", "çıkarıldı"), ("150s", "öğrenci")] {
+fn non_voting_member_is_not_shown_as_a_follower() {
+    for (at, expected) in [("105s", "çıkarıldı"), ("150s", "öğrenci")] {
         let mut app = open("etcd-member", DisplayOptions::default());
         for line in [format!("g {at} enter 5"), "t".to_owned()] {
             keys(&mut app, &line);
             let text = screen_text(&mut app);
-            assert!(text.contains(said) && text.matches("takipçi").count() == 1, "{text}");
+            assert!(text.contains(expected) && text.matches("takipçi").count() == 1, "{text}");
         }
     }
 }
 
 #[test]
-fn the_world_before_kubernetes_has_none_of_its_parts() {
+fn scenario_without_kubernetes_shows_no_components() {
     let mut app = open(
         "before-kubernetes-two",
         DisplayOptions { size: (120, 36), ..DisplayOptions::default() },

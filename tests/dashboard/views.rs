@@ -1,4 +1,4 @@
-//! The dashboard's views over real runs: what must stand on a page at a moment, in both languages.
+//! The content of the dashboard's views at given times of real runs, in both languages.
 
 use crate::common;
 
@@ -17,17 +17,20 @@ fn run_at(name: &str, secs: u64) -> Run {
     run
 }
 
-/// What the reader chose.
 #[derive(Default)]
-struct Choice {
+struct PageSelection {
     inside: Option<Target>,
     filter: TextFilter,
     lang: Lang,
 }
 
-fn with_scene<R>(run: &Run, choice: &Choice, look: impl FnOnce(&ViewContext<'_>) -> R) -> R {
+fn with_context<R>(
+    run: &Run,
+    choice: &PageSelection,
+    render: impl FnOnce(&ViewContext<'_>) -> R,
+) -> R {
     let seen = run.seen().expect("the run is observed");
-    look(&ViewContext {
+    render(&ViewContext {
         run,
         seen,
         known: seen,
@@ -42,17 +45,16 @@ fn with_scene<R>(run: &Run, choice: &Choice, look: impl FnOnce(&ViewContext<'_>)
     })
 }
 
-fn page(run: &Run, id: &str, choice: &Choice) -> Page {
+fn page(run: &Run, id: &str, choice: &PageSelection) -> Page {
     let view = VIEWS.iter().find(|view| view.id == id).expect("a view of that name");
     // Pictures have tests of their own; here the same is read as a list.
     let list = view.list.map(|list| Target::Named(list.to_owned()));
-    with_scene(run, choice, |scene| {
-        view.page(&ViewContext { inside: scene.inside.or(list.as_ref()), ..*scene })
+    with_context(run, choice, |cx| {
+        view.page(&ViewContext { inside: cx.inside.or(list.as_ref()), ..*cx })
     })
 }
 
-/// A page's letters, a line for each line of it.
-fn letters(page: &Page) -> String {
+fn page_text(page: &Page) -> String {
     let mut lines = vec![page.title.letters()];
     let join = |cells: &[Text]| cells.iter().map(Text::letters).collect::<Vec<_>>().join(" | ");
     for block in &page.blocks {
@@ -76,11 +78,9 @@ fn letters(page: &Page) -> String {
                     lines.extend(group.machines.iter().flat_map(machine_lines));
                 }
             }
-            Block::Series(series) => {
-                lines.extend(series.iter().map(|one| {
-                    format!("{} ({}): {} {:?}", one.name, one.about, one.last, one.values)
-                }))
-            }
+            Block::Series(series) => lines.extend(series.iter().map(|entry| {
+                format!("{} ({}): {} {:?}", entry.name, entry.about, entry.last, entry.values)
+            })),
             Block::Chain(links) => lines.extend(links.iter().map(|link| {
                 let indent = "  ".repeat(link.depth as usize);
                 format!("{indent}{} {}", link.at, link.text.letters())
@@ -118,27 +118,27 @@ fn machine<'p>(page: &'p Page, name: &str) -> &'p MachineBox {
         | Block::Passages(_) => None,
     });
     let mut machines = maps.flat_map(|map| &map.groups).flat_map(|group| &group.machines);
-    let wanted = |machine: &&MachineBox| {
+    let expected = |machine: &&MachineBox| {
         let title = machine.title.letters();
         title == name || title.starts_with(&format!("{name} "))
     };
-    machines.find(wanted).unwrap_or_else(|| panic!("a box for {name}:\n{}", letters(page)))
+    machines.find(expected).unwrap_or_else(|| panic!("a box for {name}:\n{}", page_text(page)))
 }
 
 #[track_caller]
-fn says(page: &Page, wanted: &[&str]) {
-    let text = letters(page);
-    for one in wanted {
-        assert!(text.contains(one), "{one} is missing:\n{text}");
+fn assert_contains(page: &Page, expected: &[&str]) {
+    let text = page_text(page);
+    for entry in expected {
+        assert!(text.contains(entry), "{entry} is missing:\n{text}");
     }
 }
 
-fn english() -> Choice {
-    Choice { lang: Lang::En, ..Choice::default() }
+fn english() -> PageSelection {
+    PageSelection { lang: Lang::En, ..PageSelection::default() }
 }
 
-fn inside(target: Target) -> Choice {
-    Choice { inside: Some(target), ..Choice::default() }
+fn inside(target: Target) -> PageSelection {
+    PageSelection { inside: Some(target), ..PageSelection::default() }
 }
 
 fn is_pod(cell: &&Cell) -> bool {
@@ -146,14 +146,14 @@ fn is_pod(cell: &&Cell) -> bool {
 }
 
 #[test]
-fn the_map_shows_what_the_cluster_believes_and_what_the_reader_knows() {
-    let early = page(&run_at("node-failure", 61), "map", &Choice::default());
+fn map_shows_reported_and_actual_state() {
+    let early = page(&run_at("node-failure", 61), "map", &PageSelection::default());
     let n2 = machine(&early, "n2");
     assert!(n2.title.letters().contains("● Ready"), "{}", n2.title.letters());
     assert!(n2.notes[0].letters().contains("makine kapalı"), "{:?}", n2.notes);
 
     let run = run_at("node-failure", 115);
-    let map = page(&run, "map", &Choice::default());
+    let map = page(&run, "map", &PageSelection::default());
     let n2 = machine(&map, "n2");
     assert!(n2.title.letters().contains("? Unknown"), "{}", n2.title.letters());
     let notes: Vec<String> = n2.notes.iter().map(Text::letters).collect();
@@ -166,21 +166,33 @@ fn the_map_shows_what_the_cluster_believes_and_what_the_reader_knows() {
         n1.bars.iter().map(|bar| bar.name.as_str()).collect::<Vec<_>>(),
         ["cpu", "memory", "pods"]
     );
-    says(&map, &["Kontrol düzlemi", "★ etcd-1 lider, dönem", "★ scheduler-1 lider", "Düğümler"]);
+    assert_contains(
+        &map,
+        &["Kontrol düzlemi", "★ etcd-1 lider, dönem", "★ scheduler-1 lider", "Düğümler"],
+    );
     let map = page(&run, "map", &english());
-    says(&map, &["Control plane", "★ etcd-1 leader, term", "the machine is off", "Nodes"]);
+    assert_contains(
+        &map,
+        &["Control plane", "★ etcd-1 leader, term", "the machine is off", "Nodes"],
+    );
 }
 
 #[test]
 fn objects_are_listed_as_kubectl_does_and_open_in_detail() {
     let run = run_at("node-failure", 115);
-    let kinds = page(&run, "objects", &Choice::default());
-    says(&kinds, &["Tür | Sayı | Durumlar", "Pod | ", "Node | 4 | ● 3 Ready  ? 1 Unknown"]);
+    let kinds = page(&run, "objects", &PageSelection::default());
+    assert_contains(
+        &kinds,
+        &["Tür | Sayı | Durumlar", "Pod | ", "Node | 4 | ● 3 Ready  ? 1 Unknown"],
+    );
     let named = |kind: &str| Target::Named(format!("kind/{kind}"));
     let nodes = page(&run, "objects", &inside(named("Node")));
-    says(&nodes, &["Ad | Durum | Roller", "n2 | ? Unknown", "n1 | ● Ready"]);
+    assert_contains(&nodes, &["Ad | Durum | Roller", "n2 | ? Unknown", "n1 | ● Ready"]);
     let deployments = page(&run, "objects", &inside(named("Deployment")));
-    says(&deployments, &["Ad | Hazır | Güncel | Kullanılabilir", "frontend | 2/3 | 3 | 2"]);
+    assert_contains(
+        &deployments,
+        &["Ad | Hazır | Güncel | Kullanılabilir", "frontend | 2/3 | 3 | 2"],
+    );
     for kind in Kind::ALL {
         let list = page(&run, "objects", &inside(named(kind.name())));
         for block in &list.blocks {
@@ -192,100 +204,115 @@ fn objects_are_listed_as_kubectl_does_and_open_in_detail() {
     }
     let key = ObjectKey::new("", "n2");
     let node = page(&run, "objects", &inside(Target::Object(Kind::Node, key.clone())));
-    says(&node, &["Koşullar", "Ready | Unknown", "NodeStatusUnknown", "NodeNotReady", "YAML"]);
-    says(&node, &["kind: Node", "frontend-"]);
+    assert_contains(
+        &node,
+        &["Koşullar", "Ready | Unknown", "NodeStatusUnknown", "NodeNotReady", "YAML"],
+    );
+    assert_contains(&node, &["kind: Node", "frontend-"]);
     let gone = Target::Object(Kind::Pod, ObjectKey::new("default", "nobody"));
-    says(&page(&run, "objects", &inside(gone)), &["artık (ya da henüz) yok"]);
-    let choice = Choice { inside: Some(Target::Object(Kind::Node, key)), ..english() };
-    says(&page(&run, "objects", &choice), &["Conditions", "Events about this object", "YAML"]);
+    assert_contains(&page(&run, "objects", &inside(gone)), &["artık (ya da henüz) yok"]);
+    let choice = PageSelection { inside: Some(Target::Object(Kind::Node, key)), ..english() };
+    assert_contains(
+        &page(&run, "objects", &choice),
+        &["Conditions", "Events about this object", "YAML"],
+    );
 }
 
 #[test]
 fn the_log_ends_with_the_newest_and_obeys_the_filter() {
     let run = run_at("node-failure", 115);
-    let log = page(&run, "events", &Choice::default());
+    let log = page(&run, "events", &PageSelection::default());
     let Some(Block::Table(table)) = log.blocks.first() else { panic!("a table") };
     assert!(table.rows.len() >= 100, "{}", table.rows.len());
     assert_eq!(table.rows.iter().filter(|row| row.now).count(), 1);
     assert!(table.rows.last().is_some_and(|row| row.now));
     let filter = TextFilter { text: "n2 unreachable".to_owned() };
-    let few = page(&run, "events", &Choice { filter, ..Choice::default() });
-    says(&few, &["n2", "unreachable"]);
+    let few = page(&run, "events", &PageSelection { filter, ..PageSelection::default() });
+    assert_contains(&few, &["n2", "unreachable"]);
     let Some(Block::Table(few)) = few.blocks.first() else { panic!("a table") };
     assert!(few.rows.len() < table.rows.len() && !few.rows.is_empty());
     let Some(fact) = few.rows[0].target.clone() else { panic!("a fact") };
-    let one = page(&run, "events", &inside(fact));
-    says(&one, &["Neden oldu?", "Neye yol açtı?", "node/n2"]);
+    let entry = page(&run, "events", &inside(fact));
+    assert_contains(&entry, &["Neden oldu?", "Neye yol açtı?", "node/n2"]);
     let filter = TextFilter { text: "nothingofthatkind".to_owned() };
-    let none = page(&run, "events", &Choice { filter, ..english() });
-    says(&none, &["No entry matches the filter: nothingofthatkind"]);
+    let none = page(&run, "events", &PageSelection { filter, ..english() });
+    assert_contains(&none, &["No entry matches the filter: nothingofthatkind"]);
 }
 
 #[test]
-fn the_network_tells_endpoints_rules_and_lost_requests() {
-    // The machine is off, and nobody knows: every node's rules still lead there.
-    let before = page(&run_at("node-failure", 100), "net", &Choice::default());
-    says(&before, &["frontend | ", "3/3", "zaman aşımı: "]);
+fn network_view_shows_endpoints_rules_and_lost_requests() {
+    // The failure is not detected yet, so every node's rules still route to the machine.
+    let before = page(&run_at("node-failure", 100), "net", &PageSelection::default());
+    assert_contains(&before, &["frontend | ", "3/3", "zaman aşımı: "]);
 
     let run = run_at("node-failure", 115);
     let service = Target::Object(Kind::Service, ObjectKey::new("default", "frontend"));
     let net = page(&run, "net", &inside(service.clone()));
-    let text = letters(&net);
+    let text = page_text(&net);
     let lost = text.lines().find(|line| line.starts_with("frontend-") && line.contains("| n2 |"));
     assert!(lost.is_some_and(|line| line.contains("✖ not ready")), "{text}");
-    says(&net, &["2/3", "n1 | ● güncel | 2", "n2 | ✖ makine kapalı"]);
-    let net = page(&run, "net", &Choice { inside: Some(service), ..english() });
-    says(&net, &["Endpoints of frontend", "n1 | ● up to date | 2", "n2 | ✖ machine is off"]);
-    says(&page(&run, "net", &english()), &["customers", "orders"]);
-    says(&net, &["frontend.default.svc.cluster.local", "30 IN A 10."]);
+    assert_contains(&net, &["2/3", "n1 | ● güncel | 2", "n2 | ✖ makine kapalı"]);
+    let net = page(&run, "net", &PageSelection { inside: Some(service), ..english() });
+    assert_contains(
+        &net,
+        &["Endpoints of frontend", "n1 | ● up to date | 2", "n2 | ✖ machine is off"],
+    );
+    assert_contains(&page(&run, "net", &english()), &["customers", "orders"]);
+    assert_contains(&net, &["frontend.default.svc.cluster.local", "30 IN A 10."]);
     let client = Some(Target::Named("müşteriler".to_owned()));
-    let way = page(&run, "net", &Choice { inside: client, ..english() });
-    says(&way, &["The last request that was lost", "at random", "Which pod answered?"]);
+    let route = page(&run, "net", &PageSelection { inside: client, ..english() });
+    assert_contains(
+        &route,
+        &["The last request that was lost", "at random", "Which pod answered?"],
+    );
 }
 
 #[test]
-fn the_figures_are_listed() {
+fn metrics_view_lists_replicas_and_availability() {
     let run = run_at("node-failure", 115);
-    let figures = page(&run, "metrics", &Choice::default());
-    says(&figures, &["İstenen ve olan", "▲ frontend | 3 | 3 | 2 | 2", "müşteriler", "etcd lideri"]);
-    says(
+    let figures = page(&run, "metrics", &PageSelection::default());
+    assert_contains(
+        &figures,
+        &["İstenen ve olan", "▲ frontend | 3 | 3 | 2 | 2", "müşteriler", "etcd lideri"],
+    );
+    assert_contains(
         &page(&run, "metrics", &english()),
         &["Desired and actual", "time without a leader", "Availability"],
     );
 }
 
 #[test]
-fn a_replacement_exists_because_of_the_fault() {
+fn replacement_pod_is_traced_back_to_the_fault() {
     let run = run_at("node-failure", 500);
     let seen = run.seen().expect("the run is observed");
     let replacement = seen.model.all(Kind::Pod).max_by_key(|pod| pod.meta().creation_timestamp);
     let key = replacement.expect("pods").key();
-    for (choice, wanted) in [(Choice::default(), "n2"), (english(), "fault: ")] {
+    for (choice, expected) in [(PageSelection::default(), "n2"), (english(), "fault: ")] {
         let target = Target::Object(Kind::Pod, key.clone());
-        let page = with_scene(&run, &choice, |scene| causes_page(scene, &target));
-        says(&page, &[wanted]);
+        let page = with_context(&run, &choice, |cx| causes_page(cx, &target));
+        assert_contains(&page, &[expected]);
         let target = Target::Moment(SimTime::ZERO);
-        let page = with_scene(&run, &choice, |scene| causes_page(scene, &target));
+        let page = with_context(&run, &choice, |cx| causes_page(cx, &target));
         assert!(matches!(page.blocks.as_slice(), [Block::Prose(_)]));
     }
 }
 
 #[test]
-fn a_lost_request_and_a_decision_are_told_from_their_own_story() {
+fn lost_request_and_scheduling_decision_show_their_causes() {
     let run = run_at("node-failure", 424);
     let seen = run.seen().expect("the run is observed");
-    let last = |what: &str, about: &str| {
-        let told =
+    let last = |kind: &str, about: &str| {
+        let fields =
             |fact: &prova::observe::Fact| prova::observe::describe_fact(fact, &seen.directory);
-        let is = |one: &prova::observe::FactFields| {
-            let text = format!("{:?}", one.object);
-            one.what == what && text.contains(about)
+        let matches = |entry: &prova::observe::FactFields| {
+            let text = format!("{:?}", entry.object);
+            entry.what == kind && text.contains(about)
         };
-        let facts = seen.facts.iter().filter(|(_, fact)| told(fact).iter().any(is));
+        let facts = seen.facts.iter().filter(|(_, fact)| fields(fact).iter().any(matches));
         Target::Fact(facts.last().map(|(id, _)| id).expect("such a fact"))
     };
     let why = |target: &Target| {
-        letters(&with_scene(&run, &Choice::default(), |scene| causes_page(scene, target)))
+        page_text(&with_context(&run, &PageSelection::default(), |cx| causes_page(cx, target)))
     };
     let lost = why(&last("request.lost", "frontend"));
     assert!(lost.contains("arıza: n2"), "{lost}");
@@ -295,42 +322,48 @@ fn a_lost_request_and_a_decision_are_told_from_their_own_story() {
 }
 
 #[test]
-fn differences_are_told_by_object_and_field() {
+fn comparison_lists_differences_by_object_and_field() {
     let run = run_at("node-failure", 115);
     let seen = run.seen().expect("the run is observed");
     let before = run_at("node-failure", 61);
     let differences = compare(before.seen().expect("the run is observed"), seen);
     let names = ("çökme", "şimdi");
     let page =
-        with_scene(&run, &Choice::default(), |scene| compare_page(scene, names, &differences));
-    says(&page, &["çökme ile şimdi arasında ", "Değişenler", "≠ node/n2", "≠ deployment/frontend"]);
-    says(&page, &["status.readyReplicas | 3 | 2", "108,6"]);
+        with_context(&run, &PageSelection::default(), |cx| compare_page(cx, names, &differences));
+    assert_contains(
+        &page,
+        &["çökme ile şimdi arasında ", "Değişenler", "≠ node/n2", "≠ deployment/frontend"],
+    );
+    assert_contains(&page, &["status.readyReplicas | 3 | 2", "108,6"]);
     let empty = run_at("node-failure", 4);
     let differences = compare(empty.seen().expect("the run is observed"), seen);
-    let page = with_scene(&run, &english(), |scene| compare_page(scene, names, &differences));
-    says(&page, &["Added", "+ deployment/frontend"]);
-    let page = with_scene(&run, &english(), |scene| compare_page(scene, names, &[]));
-    says(&page, &["No difference"]);
+    let page = with_context(&run, &english(), |cx| compare_page(cx, names, &differences));
+    assert_contains(&page, &["Added", "+ deployment/frontend"]);
+    let page = with_context(&run, &english(), |cx| compare_page(cx, names, &[]));
+    assert_contains(&page, &["No difference"]);
     // Each changed object has its reason, unless both sides have seen it.
     let left = before.seen().expect("the run is observed");
     let differences = compare(left, seen);
-    let node = differences.iter().find(|it| it.kind == Kind::Node).expect("a changed node");
+    let node = differences
+        .iter()
+        .find(|difference| difference.kind == Kind::Node)
+        .expect("a changed node");
     assert!(node.why.is_some());
-    assert!(compare(seen, seen).iter().all(|it| it.why.is_none()));
+    assert!(compare(seen, seen).iter().all(|difference| difference.why.is_none()));
     let page =
-        with_scene(&run, &Choice::default(), |scene| compare_page(scene, names, &differences));
-    says(&page, &["≠ node/n2 | 108,", " s ▲ n2 adlı düğüme leke kondu"]);
+        with_context(&run, &PageSelection::default(), |cx| compare_page(cx, names, &differences));
+    assert_contains(&page, &["≠ node/n2 | 108,", " s ▲ n2 adlı düğüme leke kondu"]);
 }
 
 #[test]
-fn every_view_of_every_scenario_has_even_tables_and_no_open_hole() {
+fn all_views_have_well_formed_tables_and_no_unfilled_placeholders() {
     for name in common::scenario_names() {
         let plan = common::plan(&name);
         let mut run = Run::new(plan, RunOptions::default()).expect("a checked plan is built");
         for at in [0, 20, 100] {
             run.play_until(SimTime::from_secs(at));
             for (view, choice) in
-                VIEWS.iter().flat_map(|view| [(view, Choice::default()), (view, english())])
+                VIEWS.iter().flat_map(|view| [(view, PageSelection::default()), (view, english())])
             {
                 let page = page(&run, view.id, &choice);
                 let tables = page.blocks.iter().filter_map(|block| match block {
@@ -350,8 +383,12 @@ fn every_view_of_every_scenario_has_even_tables_and_no_open_hole() {
                     let (row, table) = row;
                     assert!(row.cells.len() <= table.columns.len(), "{name} {}", view.id);
                 }
-                for hole in ["{count}", "{name}", "{zone}", "{service}", "{at}"] {
-                    assert!(!letters(&page).contains(hole), "{name} {}: {hole}", view.id);
+                for placeholder in ["{count}", "{name}", "{zone}", "{service}", "{at}"] {
+                    assert!(
+                        !page_text(&page).contains(placeholder),
+                        "{name} {}: {placeholder}",
+                        view.id
+                    );
                 }
             }
         }

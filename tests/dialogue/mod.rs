@@ -12,11 +12,11 @@
 
 use std::path::Path;
 
-/// Holds every dialogue in `tests/dialogues/<folder>`. `begin` makes a fresh partner for each.
-pub(crate) fn hold<P>(
+/// Checks every dialogue in `tests/dialogues/<folder>`. `setup` creates a fresh state for each.
+pub(crate) fn run_dialogues<P>(
     folder: &str,
-    begin: impl Fn() -> P,
-    answer: impl Fn(&mut P, &str) -> String,
+    setup: impl Fn() -> P,
+    execute: impl Fn(&mut P, &str) -> String,
 ) {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/dialogues").join(folder);
     let mut files: Vec<_> = std::fs::read_dir(&folder)
@@ -27,22 +27,22 @@ pub(crate) fn hold<P>(
     files.sort();
     assert!(!files.is_empty(), "there are dialogues in {}", folder.display());
     let rewrite = std::env::var("PROVA_REWRITE").is_ok_and(|value| value == "1");
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for file in files {
         let text = std::fs::read_to_string(&file).expect("a dialogue can be read");
-        let mut partner = begin();
-        let held = replay(&text, |command| answer(&mut partner, command));
+        let mut state = setup();
+        let actual = replay(&text, |command| execute(&mut state, command));
         if rewrite {
-            std::fs::write(&file, &held).expect("a dialogue can be written");
-        } else if held != text {
-            wrong.push(format!("{}:\n{}", file.display(), difference(&text, &held)));
+            std::fs::write(&file, &actual).expect("a dialogue can be written");
+        } else if actual != text {
+            failures.push(format!("{}:\n{}", file.display(), difference(&text, &actual)));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-/// The text with every answer put anew.
-fn replay(text: &str, mut answer: impl FnMut(&str) -> String) -> String {
+/// Returns the text with every response regenerated.
+fn replay(text: &str, mut execute: impl FnMut(&str) -> String) -> String {
     let mut out = String::new();
     let mut lines = text.lines();
     while let Some(line) = lines.next() {
@@ -57,24 +57,24 @@ fn replay(text: &str, mut answer: impl FnMut(&str) -> String) -> String {
             }
         }
         out.push_str("----\n");
-        let answered = answer(line);
-        out.push_str(if answered.is_empty() { "ok\n" } else { &answered });
+        let output = execute(line);
+        out.push_str(if output.is_empty() { "ok\n" } else { &output });
         out.push('\n');
     }
     // One line break at the end, however many blocks there were.
     format!("{}\n", out.trim_end())
 }
 
-/// The first line that differs, with a little of what is before it.
-fn difference(wanted: &str, got: &str) -> String {
-    let same = wanted.lines().zip(got.lines()).take_while(|(a, b)| a == b).count();
+/// The first differing line, with context.
+fn difference(expected: &str, got: &str) -> String {
+    let same = expected.lines().zip(got.lines()).take_while(|(a, b)| a == b).count();
     let show = |text: &str| text.lines().skip(same).take(8).collect::<Vec<_>>().join("\n    ");
-    let before: Vec<&str> = wanted.lines().take(same).collect();
+    let before: Vec<&str> = expected.lines().take(same).collect();
     let context = before[before.len().saturating_sub(6)..].join("\n    ");
     format!(
         "  line {}:\n    {context}\n  expected:\n    {}\n  got:\n    {}\n",
         same + 1,
-        show(wanted),
+        show(expected),
         show(got)
     )
 }

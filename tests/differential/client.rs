@@ -12,7 +12,7 @@ use ureq::tls::{Certificate, ClientCert, PrivateKey, RootCerts, TlsConfig};
 use ureq::{Agent, Body, http};
 
 use crate::Result;
-use crate::situation::Request;
+use crate::situation::HttpRequest;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Response {
@@ -23,20 +23,21 @@ pub(crate) struct Response {
 }
 
 #[derive(Clone)]
-pub(crate) struct Client {
+pub(crate) struct HttpsClient {
     agent: Agent,
     address: SocketAddr,
     token: Option<String>,
 }
 
-impl Client {
+impl HttpsClient {
     /// Uses the first cluster and the first user of the file.
-    pub(crate) fn new(kubeconfig: &Path) -> Result<Client> {
+    pub(crate) fn new(kubeconfig: &Path) -> Result<HttpsClient> {
         let config = crate::read(kubeconfig)?;
-        Client::from_text(&config).map_err(|error| format!("{}: {error}", kubeconfig.display()))
+        HttpsClient::from_text(&config)
+            .map_err(|error| format!("{}: {error}", kubeconfig.display()))
     }
 
-    pub(crate) fn from_text(config: &str) -> Result<Client> {
+    pub(crate) fn from_text(config: &str) -> Result<HttpsClient> {
         let server = field(config, "server").ok_or("no server")?;
         let address =
             server.strip_prefix("https://").and_then(|rest| rest.parse::<SocketAddr>().ok());
@@ -46,9 +47,9 @@ impl Client {
             |pem: &[u8]| Certificate::from_pem(pem).map_err(|error| error.to_string());
         let authority = pem(config, "certificate-authority")?.ok_or("no certificate authority")?;
         let identity = match (pem(config, "client-certificate")?, pem(config, "client-key")?) {
-            (Some(own), Some(key)) => {
+            (Some(cert), Some(key)) => {
                 let key = PrivateKey::from_pem(&key).map_err(|error| error.to_string())?;
-                Some(ClientCert::new_with_certs(&[certificate(&own)?], key))
+                Some(ClientCert::new_with_certs(&[certificate(&cert)?], key))
             }
             _ => None,
         };
@@ -62,10 +63,10 @@ impl Client {
             .max_redirects(0)
             .http_status_as_error(false)
             .user_agent("differential");
-        Ok(Client { agent: agent.build().into(), address, token: field(config, "token") })
+        Ok(HttpsClient { agent: agent.build().into(), address, token: field(config, "token") })
     }
 
-    pub(crate) fn send(&self, request: &Request) -> Result<Response> {
+    pub(crate) fn send(&self, request: &HttpRequest) -> Result<Response> {
         let failed = |error: String| format!("{} {}: {error}", request.method, request.path);
         let mut response = self.open(request, Some(Duration::from_secs(120))).map_err(failed)?;
         let warnings = response.headers().get_all("warning").iter();
@@ -81,14 +82,18 @@ impl Client {
     /// for a fresh one times out.
     pub(crate) fn watch(&self, path: &str) -> Result<impl Iterator<Item = String> + use<>> {
         let response =
-            self.open(&Request::get(format!("{path}?watch=1&resourceVersion=0")), None)?;
+            self.open(&HttpRequest::get(format!("{path}?watch=1&resourceVersion=0")), None)?;
         if !response.status().is_success() {
             return Err(format!("watch {path}: {}", response.status()));
         }
         Ok(BufReader::new(response.into_body().into_reader()).lines().map_while(|line| line.ok()))
     }
 
-    fn open(&self, request: &Request, timeout: Option<Duration>) -> Result<http::Response<Body>> {
+    fn open(
+        &self,
+        request: &HttpRequest,
+        timeout: Option<Duration>,
+    ) -> Result<http::Response<Body>> {
         let mut head = http::Request::builder()
             .method(request.method)
             .uri(format!("https://{}{}", self.address, request.path))
@@ -97,9 +102,9 @@ impl Client {
         if let Some(token) = &self.token {
             head = head.header("authorization", format!("Bearer {token}"));
         }
-        let whole = head.body(request.body.as_bytes()).map_err(|error| error.to_string())?;
-        let whole = self.agent.configure_request(whole).timeout_global(timeout).build();
-        self.agent.run(whole).map_err(|error| error.to_string())
+        let outgoing = head.body(request.body.as_bytes()).map_err(|error| error.to_string())?;
+        let outgoing = self.agent.configure_request(outgoing).timeout_global(timeout).build();
+        self.agent.run(outgoing).map_err(|error| error.to_string())
     }
 }
 

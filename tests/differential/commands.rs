@@ -1,35 +1,35 @@
-//! What the command line and the test do: list, record, keep and check.
+//! The `list`, `record`, `keep` and `check` commands.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
-use crate::allowed::Allowed;
+use crate::allowed::AllowedDifferences;
 use crate::compare::{describe, differences};
-use crate::driver::{self, Server, TIMED_OUT};
+use crate::driver::{self, ControlPlane, TIMED_OUT};
 use crate::generators::{self, GENERATORS, Generator};
-use crate::prova::Prova;
-use crate::real::Real;
-use crate::record::{self, Record};
-use crate::situation::{Request, Situation};
-use crate::{Result, own_path, read, text};
+use crate::prova::ProvaServer;
+use crate::real::RealControlPlane;
+use crate::record::{self, CaseRecord};
+use crate::situation::{HttpRequest, TestCase};
+use crate::{Result, package_path, read, text};
 
 /// The version of the control plane that the records and `cluster.ron` stand for.
 const VERSION: &str = "v1.34.";
-/// How many situations share a real control plane at a time. Its rests take long, so they are shared
-/// by many; with more, the controllers would drop Events from their full queues.
+/// The number of situations that share a real control plane. Settling is slow, so batches are large; in
+/// larger ones the controllers would drop Events from their full queues.
 const REAL_BATCH: usize = 200;
 /// How many situations share a `prova serve`, whose nodes have room for 110 pods each.
 const PROVA_BATCH: usize = 30;
 
 /// Some generators, each with all its seeds or a range of them.
-pub struct Selection(Vec<(&'static Generator, Option<RangeInclusive<u32>>)>);
+pub struct GeneratorSelection(Vec<(&'static Generator, Option<RangeInclusive<u32>>)>);
 
-impl Selection {
+impl GeneratorSelection {
     /// Reads `jobs`, `jobs:3`, `all:1..24`, or several of them with commas.
-    pub fn parse(words: &str) -> Result<Selection> {
+    pub fn parse(text: &str) -> Result<GeneratorSelection> {
         let mut parts = Vec::new();
-        for word in words.split(',') {
+        for word in text.split(',') {
             let (name, seeds) = match word.split_once(':') {
                 Some((name, seeds)) => (name, Some(parse_seeds(seeds)?)),
                 None => (word, None),
@@ -40,7 +40,7 @@ impl Selection {
                 parts.push((generators::find(name)?, seeds));
             }
         }
-        Ok(Selection(parts))
+        Ok(GeneratorSelection(parts))
     }
 
     fn contains(&self, name: &str, seed: u32) -> bool {
@@ -50,7 +50,7 @@ impl Selection {
     }
 
     /// By seed, so that every batch mixes light and heavy generators.
-    fn situations(&self) -> Result<Vec<Situation>> {
+    fn situations(&self) -> Result<Vec<TestCase>> {
         let mut situations = BTreeMap::new();
         for (generator, seeds) in &self.0 {
             let seeds =
@@ -71,16 +71,21 @@ fn parse_seeds(seeds: &str) -> Result<RangeInclusive<u32>> {
 }
 
 /// The steps of the selected situations.
-pub fn list(selection: &Selection) -> Result<String> {
-    let listing = |situation: &Situation| format!("= {}\n{}", situation.name, situation.listing());
+pub fn list(selection: &GeneratorSelection) -> Result<String> {
+    let listing =
+        |situation: &TestCase| format!("= {}\n{}", situation.name, situation.format_steps());
     Ok(selection.situations()?.iter().map(listing).collect())
 }
 
-/// Plays the selected situations on an empty real control plane, and returns their records.
-pub fn record(kubeconfig: &Path, selection: &Selection, is_patient: bool) -> Result<String> {
+/// Runs the selected situations on an empty real control plane and returns their records.
+pub fn record(
+    kubeconfig: &Path,
+    selection: &GeneratorSelection,
+    is_patient: bool,
+) -> Result<String> {
     let situations = selection.situations()?;
-    let mut server = Real::connect(kubeconfig, is_patient)?;
-    let version = server.send(&Request::get("/version".to_owned()))?.body;
+    let mut server = RealControlPlane::connect(kubeconfig, is_patient)?;
+    let version = server.send(&HttpRequest::get("/version".to_owned()))?.body;
     if !text(&version["gitVersion"]).starts_with(VERSION) {
         return Err(format!(
             "the records are of {VERSION}x, but the server is {}",
@@ -89,17 +94,17 @@ pub fn record(kubeconfig: &Path, selection: &Selection, is_patient: bool) -> Res
     }
     let mut records = Vec::new();
     for batch in situations.chunks(REAL_BATCH) {
-        records.extend(driver::play(&mut server, batch)?);
+        records.extend(driver::run_situations(&mut server, batch)?);
         eprintln!("{}: {} of {}", kubeconfig.display(), records.len(), situations.len());
     }
-    Ok(records.iter().map(Record::to_text).collect())
+    Ok(records.iter().map(CaseRecord::to_text).collect())
 }
 
 /// Stores the records on which two files agree, removes the others, and says which those are.
 pub fn keep(first: &Path, second: &Path) -> Result<String> {
     let (first, second) = (read_records(first)?, read_records(second)?);
-    let (stable, mut report) = agreed(&first, &second);
-    let mut all = stored()?;
+    let (stable, mut report) = stable_records(&first, &second);
+    let mut all = stored_records()?;
     all.retain(|old| first.iter().all(|new| new.name != old.name));
     all.extend(stable.iter().copied().cloned());
     let mut by_seed = BTreeMap::new();
@@ -107,9 +112,9 @@ pub fn keep(first: &Path, second: &Path) -> Result<String> {
         by_seed.insert(record.generator_and_seed()?, record.to_text());
     }
     for generator in &GENERATORS {
-        let own = by_seed.iter().filter(|((name, _), _)| *name == generator.name);
-        let text = own.map(|(_, text)| text.as_str()).collect::<Vec<_>>().join("\n");
-        let path = file_of(generator);
+        let matching = by_seed.iter().filter(|((name, _), _)| *name == generator.name);
+        let text = matching.map(|(_, text)| text.as_str()).collect::<Vec<_>>().join("\n");
+        let path = records_path(generator);
         std::fs::write(&path, text).map_err(|error| format!("{}: {error}", path.display()))?;
     }
     let unstable = first.len() - stable.len();
@@ -119,7 +124,10 @@ pub fn keep(first: &Path, second: &Path) -> Result<String> {
 }
 
 /// The records that are in both lists and have not timed out, and a description of the others.
-pub(crate) fn agreed<'r>(first: &'r [Record], second: &[Record]) -> (Vec<&'r Record>, String) {
+pub(crate) fn stable_records<'r>(
+    first: &'r [CaseRecord],
+    second: &[CaseRecord],
+) -> (Vec<&'r CaseRecord>, String) {
     let (mut stable, mut report) = (Vec::new(), String::new());
     for one in first {
         match second.iter().find(|two| two.name == one.name) {
@@ -127,7 +135,7 @@ pub(crate) fn agreed<'r>(first: &'r [Record], second: &[Record]) -> (Vec<&'r Rec
             Some(two) if one != two => {
                 report += &describe(one, &differences(one, two), ["first", "second"])
             }
-            Some(_) if one.moments.iter().any(|moment| moment.response == TIMED_OUT) => {
+            Some(_) if one.steps.iter().any(|moment| moment.response == TIMED_OUT) => {
                 report += &format!("{}\n  waits for something that does not happen\n", one.name);
             }
             Some(_) => stable.push(one),
@@ -136,12 +144,12 @@ pub(crate) fn agreed<'r>(first: &'r [Record], second: &[Record]) -> (Vec<&'r Rec
     (stable, report)
 }
 
-/// Plays the stored situations, or the selected ones, on the program `prova`, and compares.
+/// Runs the stored or selected situations against `prova` and compares the results.
 ///
 /// Both results are a report. An allowed difference that does not occur is an error only without a selection.
-pub fn check(prova: &Path, only: Option<&Selection>) -> Result<String> {
+pub fn check(prova: &Path, only: Option<&GeneratorSelection>) -> Result<String> {
     let (mut real, mut situations) = (Vec::new(), Vec::new());
-    for record in stored()? {
+    for record in stored_records()? {
         let (name, seed) = record.generator_and_seed()?;
         if only.is_none_or(|only| only.contains(name, seed)) {
             situations.push(situation_of(&record)?);
@@ -149,19 +157,19 @@ pub fn check(prova: &Path, only: Option<&Selection>) -> Result<String> {
         }
     }
     let allowed = allowed()?;
-    let mut played = Vec::new();
+    let mut simulated = Vec::new();
     for batch in situations.chunks(PROVA_BATCH) {
-        played.extend(driver::play(&mut Prova::start(prova)?, batch)?);
+        simulated.extend(driver::run_situations(&mut ProvaServer::start(prova)?, batch)?);
     }
     let repeat = format!("cargo run -p prova-differential -- --prova {} --only", prova.display());
-    judge(&real, &played, allowed, only.is_none(), &repeat)
+    compare_records(&real, &simulated, allowed, only.is_none(), &repeat)
 }
 
-pub(crate) fn judge(
-    real: &[Record],
-    played: &[Record],
-    mut allowed: Allowed,
-    is_whole: bool,
+pub(crate) fn compare_records(
+    real: &[CaseRecord],
+    simulated: &[CaseRecord],
+    mut allowed: AllowedDifferences,
+    is_full_run: bool,
     repeat: &str,
 ) -> Result<String> {
     if real.is_empty() {
@@ -169,8 +177,9 @@ pub(crate) fn judge(
     }
     let (mut report, mut agreeing) = (String::new(), 0);
     for record in real {
-        let own = played.iter().find(|own| own.name == record.name);
-        let mut found = differences(record, own.ok_or(format!("{} was not played", record.name))?);
+        let matching = simulated.iter().find(|other| other.name == record.name);
+        let mut found =
+            differences(record, matching.ok_or(format!("{} was not played", record.name))?);
         found.retain(|difference| !allowed.allows(difference));
         if found.is_empty() {
             agreeing += 1;
@@ -179,7 +188,7 @@ pub(crate) fn judge(
             report += &format!("  repeat: {repeat} {}\n", record.name);
         }
     }
-    for rule in allowed.unused().iter().filter(|_| is_whole) {
+    for rule in allowed.unused().iter().filter(|_| is_full_run) {
         report += &format!("no longer occurs, so remove it from allowed.toml: {rule}\n");
     }
     let summary =
@@ -187,8 +196,8 @@ pub(crate) fn judge(
     if report.is_empty() { Ok(summary) } else { Err(report + &summary) }
 }
 
-/// The situation that a record is of, unless its generator has changed since.
-pub(crate) fn situation_of(record: &Record) -> Result<Situation> {
+/// Regenerates a record's situation. Fails if its generator has changed.
+pub(crate) fn situation_of(record: &CaseRecord) -> Result<TestCase> {
     let (name, seed) = record.generator_and_seed()?;
     let situation = generators::find(name)?.situation(seed);
     if situation.digest() != record.digest {
@@ -201,20 +210,20 @@ pub(crate) fn situation_of(record: &Record) -> Result<Situation> {
     Ok(situation)
 }
 
-pub(crate) fn allowed() -> Result<Allowed> {
-    let path = own_path("allowed.toml");
-    Allowed::parse(&read(&path)?).map_err(|error| format!("{}: {error}", path.display()))
+pub(crate) fn allowed() -> Result<AllowedDifferences> {
+    let path = package_path("allowed.toml");
+    AllowedDifferences::parse(&read(&path)?).map_err(|error| format!("{}: {error}", path.display()))
 }
 
-pub(crate) fn stored() -> Result<Vec<Record>> {
-    let files = GENERATORS.iter().map(file_of).filter(|path| path.exists());
+pub(crate) fn stored_records() -> Result<Vec<CaseRecord>> {
+    let files = GENERATORS.iter().map(records_path).filter(|path| path.exists());
     Ok(files.map(|path| read_records(&path)).collect::<Result<Vec<_>>>()?.concat())
 }
 
-fn file_of(generator: &Generator) -> PathBuf {
-    own_path("records").join(format!("{}.txt", generator.name))
+fn records_path(generator: &Generator) -> PathBuf {
+    package_path("records").join(format!("{}.txt", generator.name))
 }
 
-fn read_records(path: &Path) -> Result<Vec<Record>> {
+fn read_records(path: &Path) -> Result<Vec<CaseRecord>> {
     record::parse(&read(path)?).map_err(|error| format!("{}: {error}", path.display()))
 }

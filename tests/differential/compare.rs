@@ -4,83 +4,90 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::record::Record;
+use crate::record::CaseRecord;
 
-/// What stands for a field or an object that one side lacks.
+/// The placeholder for a field or object that is missing on one side.
 const ABSENT: &str = "(absent)";
 /// The most differences that are printed for one situation.
 const SHOWN_MAX: usize = 6;
 
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Difference {
+pub(crate) struct RecordDifference {
     /// Counted from 1.
     pub(crate) step: usize,
     /// `Deployment/web.status.replicas`, or `response:POST Pod/a`.
-    pub(crate) place: String,
+    pub(crate) path: String,
     pub(crate) values: [String; 2],
 }
 
 /// A difference that lasts is listed once, at the step where it begins.
-pub(crate) fn differences(first: &Record, second: &Record) -> Vec<Difference> {
+pub(crate) fn differences(first: &CaseRecord, second: &CaseRecord) -> Vec<RecordDifference> {
     let mut found = Vec::new();
-    let counts = [first, second].map(|record| record.moments.len().to_string());
-    if first.moments.len() != second.moments.len() {
-        found.push(Difference { step: 1, place: "number of steps".to_owned(), values: counts });
+    let counts = [first, second].map(|record| record.steps.len().to_string());
+    if first.steps.len() != second.steps.len() {
+        found.push(RecordDifference {
+            step: 1,
+            path: "number of steps".to_owned(),
+            values: counts,
+        });
     }
-    let mut known = BTreeSet::new();
-    for (index, (one, two)) in first.moments.iter().zip(&second.moments).enumerate() {
-        let mut note = |place: String, values: [String; 2]| {
-            if known.insert((place.clone(), values.clone())) {
-                found.push(Difference { step: index + 1, place, values });
+    let mut reported = BTreeSet::new();
+    for (index, (left, right)) in first.steps.iter().zip(&second.steps).enumerate() {
+        let mut note = |path: String, values: [String; 2]| {
+            if reported.insert((path.clone(), values.clone())) {
+                found.push(RecordDifference { step: index + 1, path, values });
             }
         };
-        if one.response != two.response {
-            note(format!("response:{}", one.label), [one.response.clone(), two.response.clone()]);
+        if left.response != right.response {
+            note(
+                format!("response:{}", left.label),
+                [left.response.clone(), right.response.clone()],
+            );
         }
-        for key in one.state.keys().chain(two.state.keys()).collect::<BTreeSet<_>>() {
-            let (one, two) = (one.state.get(key), two.state.get(key));
-            if key.starts_with("events:") || one.is_some() == two.is_some() {
-                descend(key.clone(), one, two, &mut note);
+        for key in left.state.keys().chain(right.state.keys()).collect::<BTreeSet<_>>() {
+            let (left, right) = (left.state.get(key), right.state.get(key));
+            if key.starts_with("events:") || left.is_some() == right.is_some() {
+                diff_values(key.clone(), left, right, &mut note);
             } else {
-                note(key.clone(), [one, two].map(show));
+                note(key.clone(), [left, right].map(format_value));
             }
         }
     }
     found
 }
 
-fn descend(
-    place: String,
-    one: Option<&Value>,
-    two: Option<&Value>,
+fn diff_values(
+    path: String,
+    left: Option<&Value>,
+    right: Option<&Value>,
     note: &mut dyn FnMut(String, [String; 2]),
 ) {
-    if one == two {
+    if left == right {
         return;
     }
-    let both = || one.into_iter().chain(two);
+    let both = || left.into_iter().chain(right);
     let keys: BTreeSet<&String> =
         both().filter_map(Value::as_object).flat_map(|map| map.keys()).collect();
     if both().all(Value::is_object) && !keys.is_empty() {
         for key in keys {
-            let [one, two] = [one, two].map(|value| value?.get(key));
-            descend(format!("{place}.{key}"), one, two, note);
+            let [left, right] = [left, right].map(|value| value?.get(key));
+            diff_values(format!("{path}.{key}"), left, right, note);
         }
-    } else if let (Some(Value::Array(one)), Some(Value::Array(two))) = (one, two)
-        && one.len() == two.len()
+    } else if let (Some(Value::Array(left)), Some(Value::Array(right))) = (left, right)
+        && left.len() == right.len()
     {
-        for (index, (one, two)) in one.iter().zip(two).enumerate() {
-            descend(format!("{place}[{index}]"), Some(one), Some(two), note);
+        for (index, (left, right)) in left.iter().zip(right).enumerate() {
+            diff_values(format!("{path}[{index}]"), Some(left), Some(right), note);
         }
-    } else if show(one) == show(two) {
+    } else if format_value(left) == format_value(right) {
         // A number on one side and the same digits as a string on the other.
-        note(place, [one, two].map(|value| value.map_or(ABSENT.to_owned(), Value::to_string)));
+        note(path, [left, right].map(|value| value.map_or(ABSENT.to_owned(), Value::to_string)));
     } else {
-        note(place, [one, two].map(show));
+        note(path, [left, right].map(format_value));
     }
 }
 
-fn show(value: Option<&Value>) -> String {
+fn format_value(value: Option<&Value>) -> String {
     match value {
         None => ABSENT.to_owned(),
         Some(Value::String(text)) if !text.is_empty() => text.clone(),
@@ -89,12 +96,16 @@ fn show(value: Option<&Value>) -> String {
 }
 
 /// The first differences, each with the request that it follows.
-pub(crate) fn describe(record: &Record, differences: &[Difference], sides: [&str; 2]) -> String {
+pub(crate) fn describe(
+    record: &CaseRecord,
+    differences: &[RecordDifference],
+    sides: [&str; 2],
+) -> String {
     let mut text = format!("{}\n", record.name);
-    for Difference { step, place, values } in differences.iter().take(SHOWN_MAX) {
-        let request = record.moments.iter().take(*step).rfind(|moment| moment.label != "rest");
+    for RecordDifference { step, path, values } in differences.iter().take(SHOWN_MAX) {
+        let request = record.steps.iter().take(*step).rfind(|moment| moment.label != "rest");
         let request = request.map_or("", |moment| &moment.label);
-        text += &format!("  step {step}, after {request}: {place}\n");
+        text += &format!("  step {step}, after {request}: {path}\n");
         for (side, value) in sides.iter().zip(values) {
             text += &format!("    {side:<7} {value}\n");
         }

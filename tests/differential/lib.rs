@@ -1,10 +1,10 @@
-//! The differential test: one driver plays generated situations against `prova serve` and against a
-//! real control plane. `book/manual/differential-test.md` describes the method.
+//! The differential test: one driver runs generated test cases ("situations") against `prova serve` and
+//! against a real control plane. `book/manual/differential-test.md` describes the method.
 //!
-//! | file | what lives there |
+//! | file | contents |
 //! |---|---|
-//! | `situation` `kinds` `generators` | steps; the kinds that they use; what makes them from a seed |
-//! | `driver` | plays situations side by side against a `Server` |
+//! | `situation` `kinds` `generators` | test steps; the kinds that they use; seeded generators |
+//! | `driver` | runs test cases side by side against a `Server` |
 //! | `client` `real` `prova` | HTTPS from a kubeconfig; the two servers |
 //! | `normalize` `names` | what is recorded of an object; generated names and values in text |
 //! | `record` | records and their text form |
@@ -27,17 +27,15 @@ mod situation;
 #[cfg(test)]
 mod tests;
 
-pub use commands::{Selection, check, keep, list, record};
+pub use commands::{GeneratorSelection, check, keep, list, record};
 
-/// A value, or a message for whoever runs the test.
 pub type Result<T> = std::result::Result<T, String>;
 
 fn read(path: &std::path::Path) -> Result<String> {
     std::fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))
 }
 
-/// A file or folder of this package.
-fn own_path(name: &str) -> std::path::PathBuf {
+fn package_path(name: &str) -> std::path::PathBuf {
     std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(name)
 }
 

@@ -5,7 +5,7 @@
 use std::path::Path;
 use std::process::ExitCode;
 
-use prova_differential::{Result, Selection, check, keep, list, record};
+use prova_differential::{GeneratorSelection, Result, check, keep, list, record};
 
 const USAGE: &str = "\
 usage: differential --prova PATH [--only SELECTION]   compare Prova with the stored records
@@ -15,15 +15,17 @@ usage: differential --prova PATH [--only SELECTION]   compare Prova with the sto
        differential --keep FILE FILE                  store the records on which both files agree
 SELECTION is GENERATOR, GENERATOR:SEED or GENERATOR:SEED..SEED, or several with commas.";
 
-fn run(words: &[&str]) -> Result<String> {
-    match words {
+fn run(args: &[&str]) -> Result<String> {
+    match args {
         ["--prova", path] => check(Path::new(path), None),
-        ["--prova", path, "--only", only] => check(Path::new(path), Some(&Selection::parse(only)?)),
-        ["--list", "--only", only] => list(&Selection::parse(only)?),
+        ["--prova", path, "--only", only] => {
+            check(Path::new(path), Some(&GeneratorSelection::parse(only)?))
+        }
+        ["--list", "--only", only] => list(&GeneratorSelection::parse(only)?),
         ["--record", kubeconfig, "--only", only, rest @ ..]
             if matches!(rest, [] | ["--patient"]) =>
         {
-            record(Path::new(kubeconfig), &Selection::parse(only)?, !rest.is_empty())
+            record(Path::new(kubeconfig), &GeneratorSelection::parse(only)?, !rest.is_empty())
         }
         ["--keep", first, second] => keep(Path::new(first), Path::new(second)),
         _ => Err(USAGE.to_owned()),
@@ -31,8 +33,8 @@ fn run(words: &[&str]) -> Result<String> {
 }
 
 fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    match run(&words.iter().map(String::as_str).collect::<Vec<_>>()) {
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    match run(&args.iter().map(String::as_str).collect::<Vec<_>>()) {
         Ok(output) => {
             println!("{}", output.trim_end());
             ExitCode::SUCCESS

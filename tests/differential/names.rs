@@ -1,26 +1,26 @@
-//! Replaces what a server generates in text: hashes, name suffixes, UIDs, times and addresses.
+//! Replaces server-generated values in text: hashes, name suffixes, UIDs, times and addresses.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
-/// What stands for the random end of a generated name.
+/// The placeholder for the random suffix of a generated name.
 pub(crate) const SUFFIX: &str = "xxxxx";
 
 /// Source: k8s.io/apimachinery/pkg/util/rand, `alphanums`
 const SUFFIX_ALPHABET: &str = "bcdfghjklmnpqrstvwxz2456789";
 
-pub(crate) struct Names {
+pub(crate) struct NameNormalizer {
     namespace: String,
     /// Template and revision hashes, numbered in the order of their first appearance.
     hashes: BTreeMap<String, usize>,
 }
 
-impl Names {
-    pub(crate) fn new(namespace: &str) -> Names {
-        Names { namespace: namespace.to_owned(), hashes: BTreeMap::new() }
+impl NameNormalizer {
+    pub(crate) fn new(namespace: &str) -> NameNormalizer {
+        NameNormalizer { namespace: namespace.to_owned(), hashes: BTreeMap::new() }
     }
 
-    pub(crate) fn learn_hash(&mut self, hash: &str) {
+    pub(crate) fn register_hash(&mut self, hash: &str) {
         let number = self.hashes.len() + 1;
         self.hashes.entry(hash.to_owned()).or_insert(number);
     }
@@ -34,17 +34,17 @@ impl Names {
         let mut replaced = String::with_capacity(text.len());
         for piece in text.split_inclusive(is_separator) {
             let word = piece.trim_end_matches(is_separator).trim_end_matches('.');
-            replaced.push_str(&self.word(word));
+            replaced.push_str(&self.replace_word(word));
             replaced.push_str(piece.strip_prefix(word).unwrap_or_default());
         }
         replaced
     }
 
-    fn word(&self, word: &str) -> String {
+    fn replace_word(&self, word: &str) -> String {
         if has_shape(word, "########-####-####-####-############") {
             return "<uid>".to_owned();
         }
-        // Situations write addresses of 192.0.2.0/24 only; all others are allocated.
+        // Test cases only write addresses in 192.0.2.0/24; all others are allocated by the server.
         if word.parse::<Ipv4Addr>().is_ok() && !word.starts_with("192.0.2.") {
             return "<ip>".to_owned();
         }
@@ -63,7 +63,8 @@ fn is_suffix(part: &str) -> bool {
 
 /// In `shape`, `#` stands for a hexadecimal digit.
 fn has_shape(word: &str, shape: &str) -> bool {
-    let fits =
-        |(own, wanted): (u8, u8)| own == wanted || (wanted == b'#' && own.is_ascii_hexdigit());
+    let fits = |(actual, expected): (u8, u8)| {
+        actual == expected || (expected == b'#' && actual.is_ascii_hexdigit())
+    };
     word.len() == shape.len() && word.bytes().zip(shape.bytes()).all(fits)
 }

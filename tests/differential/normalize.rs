@@ -1,19 +1,19 @@
-//! What is recorded of objects, Events and responses: the part that chance and timing do not decide.
+//! Normalizes objects, Events and responses by removing everything that depends on randomness or timing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value, json};
 
 use crate::client::Response;
-use crate::names::{Names, SUFFIX};
-use crate::record::State;
+use crate::names::{NameNormalizer, SUFFIX};
+use crate::record::ObservedState;
 use crate::situation::Detail;
 use crate::{elements, text};
 
 const HASH_LABELS: [&str; 3] =
     ["pod-template-hash", "controller-revision-hash", "controller.kubernetes.io/hash"];
 
-/// The fields of a pod's spec that controllers and admission decide.
+/// The pod spec fields that are set by controllers and admission.
 const POD_FIELDS: [&str; 7] = [
     "hostname",
     "subdomain",
@@ -34,7 +34,7 @@ const RACES: [&str; 5] = [
 ];
 
 pub(crate) struct Normalizer {
-    names: Names,
+    names: NameNormalizer,
     detail: Detail,
     /// The UIDs that have been observed under each key.
     uids: BTreeMap<String, BTreeSet<String>>,
@@ -42,7 +42,7 @@ pub(crate) struct Normalizer {
 
 impl Normalizer {
     pub(crate) fn new(namespace: &str, detail: Detail) -> Normalizer {
-        Normalizer { names: Names::new(namespace), detail, uids: BTreeMap::new() }
+        Normalizer { names: NameNormalizer::new(namespace), detail, uids: BTreeMap::new() }
     }
 
     /// `Kind/name`, of an object or of a reference to one.
@@ -51,27 +51,27 @@ impl Normalizer {
         format!("{}/{}", text(&object["kind"]), self.names.replace(name))
     }
 
-    pub(crate) fn observe(&mut self, objects: &[Value], events: &[Value]) -> State {
-        self.learn_hashes(objects);
+    pub(crate) fn observe(&mut self, objects: &[Value], events: &[Value]) -> ObservedState {
+        self.register_hashes(objects);
         let mut groups: BTreeMap<String, Vec<Value>> = BTreeMap::new();
         for object in objects {
             let key = self.key(object);
-            groups.entry(key.clone()).or_default().push(self.object(object));
+            groups.entry(key.clone()).or_default().push(self.normalize_object(object));
             self.uids.entry(key).or_default().insert(text(&object["metadata"]["uid"]).to_owned());
         }
-        let mut state = self.events(events);
+        let mut state = self.normalize_events(events);
         for (key, mut group) in groups {
-            // Objects whose names differ only by chance are a multiset.
+            // Objects whose names differ only in the random suffix form a multiset.
             group.sort_by_cached_key(Value::to_string);
             for (index, equal) in group.chunk_by(PartialEq::eq).enumerate() {
                 let mut object = equal.first().cloned().unwrap_or_default();
                 if key.ends_with(SUFFIX) {
                     object["copies"] = equal.len().into();
                 }
-                // This tells a replaced object from one that has stayed.
-                let seen = self.uids.get(&key).map_or(0, BTreeSet::len);
-                if index == 0 && seen > 1 && !key.starts_with("EndpointSlice/") {
-                    object["uidsSeen"] = seen.into();
+                // The UID count shows whether an object was replaced.
+                let uid_count = self.uids.get(&key).map_or(0, BTreeSet::len);
+                if index == 0 && uid_count > 1 && !key.starts_with("EndpointSlice/") {
+                    object["uidsSeen"] = uid_count.into();
                 }
                 state.insert(
                     if index == 0 { key.clone() } else { format!("{key}#{}", index + 1) },
@@ -83,7 +83,7 @@ impl Normalizer {
         state
     }
 
-    fn learn_hashes(&mut self, objects: &[Value]) {
+    fn register_hashes(&mut self, objects: &[Value]) {
         let mut found = BTreeSet::new();
         for object in objects.iter().filter(|object| object["kind"] != "Pod") {
             let metadata = &object["metadata"];
@@ -94,12 +94,12 @@ impl Normalizer {
             found.extend(hashes.map(|hash| (owner, revision, hash)));
         }
         for (_, _, hash) in found {
-            self.names.learn_hash(hash);
+            self.names.register_hash(hash);
         }
     }
 
-    /// The nodes of each DaemonSet's pods. Which of them a rollout takes first is chance.
-    fn placements(&self, objects: &[Value]) -> State {
+    /// The nodes of each DaemonSet's pods, as a set, because a rollout updates them in random order.
+    fn placements(&self, objects: &[Value]) -> ObservedState {
         let mut nodes: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
         for pod in objects.iter().filter(|object| object["kind"] == "Pod") {
             let owner = &pod["metadata"]["ownerReferences"][0];
@@ -112,18 +112,18 @@ impl Normalizer {
     }
 
     /// For each object and reason, the set of messages.
-    fn events(&self, events: &[Value]) -> State {
+    fn normalize_events(&self, events: &[Value]) -> ObservedState {
         let mut sets: BTreeMap<(String, String), BTreeSet<String>> = BTreeMap::new();
         for event in events {
-            let (about, reason) = (&event["involvedObject"], text(&event["reason"]));
-            let (key, message) = (self.key(about), text(&event["message"]));
-            let is_kubelets = event["source"]["component"] == "kubelet"
+            let (involved, reason) = (&event["involvedObject"], text(&event["reason"]));
+            let (key, message) = (self.key(involved), text(&event["message"]));
+            let is_from_kubelet = event["source"]["component"] == "kubelet"
                 || event["reportingComponent"] == "kubelet";
-            // How far a pod has got that came and went between two observations is a race.
-            let is_fleeting = about["kind"] == "Pod"
-                && !self.uids.get(&key).is_some_and(|uids| uids.contains(text(&about["uid"])));
+            // The Events of a pod that was created and deleted between two observations depend on timing.
+            let is_transient = involved["kind"] == "Pod"
+                && !self.uids.get(&key).is_some_and(|uids| uids.contains(text(&involved["uid"])));
             let is_race = RACES.iter().any(|race| message.contains(race));
-            if is_kubelets || is_fleeting || is_race || about["kind"] == "Endpoints" {
+            if is_from_kubelet || is_transient || is_race || involved["kind"] == "Endpoints" {
                 continue;
             }
             let message = message.trim_start_matches("(combined from similar events): ");
@@ -142,7 +142,7 @@ impl Normalizer {
             };
             sets.entry((key, reason)).or_default().insert(self.names.replace(message));
         }
-        let mut state = State::new();
+        let mut state = ObservedState::new();
         for ((key, reason), messages) in sets {
             let joined = messages.into_iter().collect::<Vec<_>>().join(" | ");
             state.entry(format!("events:{key}")).or_default()[reason] = joined.into();
@@ -151,7 +151,7 @@ impl Normalizer {
     }
 
     /// The code, the reason and message of a failure, the names in a list, and the warnings.
-    pub(crate) fn response(&self, response: &Response) -> String {
+    pub(crate) fn format_response(&self, response: &Response) -> String {
         let Response { code, warnings, body } = response;
         let mut line = code.to_string();
         if *code >= 300 {
@@ -177,55 +177,59 @@ impl Normalizer {
     }
 
     /// An object in a response. A controller may or may not have written the status of a built-in kind yet.
-    pub(crate) fn returned(&self, object: &Value) -> Value {
-        let mut own = self.object(object);
+    pub(crate) fn response_object(&self, object: &Value) -> Value {
+        let mut normalized = self.normalize_object(object);
         if object["kind"] != "Widget" {
-            remove(&mut own, "", &["status"]);
+            remove(&mut normalized, "", &["status"]);
         }
-        own
+        normalized
     }
 
-    pub(crate) fn object(&self, object: &Value) -> Value {
-        let mut own = object.clone();
+    pub(crate) fn normalize_object(&self, object: &Value) -> Value {
+        let mut normalized = object.clone();
         let kind = text(&object["kind"]);
-        remove(&mut own, "", &["kind", "apiVersion", "metadata"]);
-        own["metadata"] = self.metadata(&object["metadata"]);
-        by_type(&mut own, "/status/conditions");
+        remove(&mut normalized, "", &["kind", "apiVersion", "metadata"]);
+        normalized["metadata"] = self.normalize_metadata(&object["metadata"]);
+        key_conditions_by_type(&mut normalized, "/status/conditions");
         match kind {
-            "Pod" => self.pod(&mut own),
-            "EndpointSlice" => slice(&mut own),
-            "ControllerRevision" => remove(&mut own, "", &["data"]),
-            "PersistentVolume" => remove(&mut own, "/spec/claimRef", &["resourceVersion"]),
-            "CustomResourceDefinition" => remove(&mut own, "/spec", &["versions"]),
+            "Pod" => self.normalize_pod(&mut normalized),
+            "EndpointSlice" => normalize_endpoint_slice(&mut normalized),
+            "ControllerRevision" => remove(&mut normalized, "", &["data"]),
+            "PersistentVolume" => remove(&mut normalized, "/spec/claimRef", &["resourceVersion"]),
+            "CustomResourceDefinition" => remove(&mut normalized, "/spec", &["versions"]),
             _ => {}
         }
-        // These count the writes of their controllers.
+        // The generation of these kinds depends on how often their controllers write.
         if matches!(kind, "ReplicaSet" | "EndpointSlice") {
-            remove(&mut own, "/metadata", &["generation"]);
-            remove(&mut own, "/status", &["observedGeneration"]);
+            remove(&mut normalized, "/metadata", &["generation"]);
+            remove(&mut normalized, "/status", &["observedGeneration"]);
         }
         if self.detail == Detail::Behavior {
-            if let Some(template) = own.pointer_mut("/spec/template") {
+            if let Some(template) = normalized.pointer_mut("/spec/template") {
                 *template = template["spec"]["containers"][0]["image"].clone();
             }
-            remove(&mut own, "/spec", &["volumeClaimTemplates"]);
+            remove(&mut normalized, "/spec", &["volumeClaimTemplates"]);
         }
-        self.clean("", own, false).unwrap_or_else(|| json!({}))
+        self.clean("", normalized, false).unwrap_or_else(|| json!({}))
     }
 
-    fn metadata(&self, metadata: &Value) -> Value {
-        let mut own = metadata.clone();
+    fn normalize_metadata(&self, metadata: &Value) -> Value {
+        let mut normalized = metadata.clone();
         let unique =
             ["name", "generateName", "namespace", "uid", "resourceVersion", "creationTimestamp"];
-        remove(&mut own, "", &unique);
-        remove(&mut own, "", &["managedFields", "ownerReferences"]);
-        remove(&mut own, "/annotations", &["endpoints.kubernetes.io/last-change-trigger-time"]);
+        remove(&mut normalized, "", &unique);
+        remove(&mut normalized, "", &["managedFields", "ownerReferences"]);
+        remove(
+            &mut normalized,
+            "/annotations",
+            &["endpoints.kubernetes.io/last-change-trigger-time"],
+        );
         let owner = |owner: &Value| {
             let flags =
                 ["controller", "blockOwnerDeletion"].into_iter().filter(|flag| owner[flag] == true);
             flags.fold(self.key(owner), |line, flag| format!("{line} {flag}"))
         };
-        own["owners"] = elements(&metadata["ownerReferences"]).iter().map(owner).collect();
+        normalized["owners"] = elements(&metadata["ownerReferences"]).iter().map(owner).collect();
         for entry in elements(&metadata["managedFields"]) {
             let manager = text(&entry["manager"]);
             if self.detail == Detail::Managers && !manager.starts_with("kube") {
@@ -234,14 +238,15 @@ impl Normalizer {
                     text(&entry["operation"]),
                     text(&entry["subresource"])
                 );
-                own["managers"][name.trim_end()] = field_set(&entry["fieldsV1"]).into();
+                normalized["managers"][name.trim_end()] =
+                    format_field_set(&entry["fieldsV1"]).into();
             }
         }
-        own
+        normalized
     }
 
-    /// Leaves out what the kubelet writes, apart from the phase and readiness.
-    fn pod(&self, pod: &mut Value) {
+    /// Omits the fields that the kubelet writes, except the phase and readiness.
+    fn normalize_pod(&self, pod: &mut Value) {
         let (status, spec) = (pod["status"].take(), pod["spec"].clone());
         let conditions = &status["conditions"];
         let is_ready =
@@ -264,7 +269,7 @@ impl Normalizer {
         } else {
             pod["status"]["qosClass"] = status["qosClass"].clone();
         }
-        // The scheduler breaks ties at random. A situation labels the pods that have only one choice.
+        // The scheduler breaks ties at random. Pods with only one feasible node are labelled `pinned`.
         if spec["nodeName"].is_string() && pod["metadata"]["labels"]["pinned"].is_null() {
             pod["spec"]["nodeName"] = "<node>".into();
         }
@@ -274,13 +279,13 @@ impl Normalizer {
     fn clean(&self, key: &str, value: Value, is_status: bool) -> Option<Value> {
         match value {
             Value::Null => None,
-            Value::Bool(own) => (own || !is_status).then_some(value),
+            Value::Bool(flag) => (flag || !is_status).then_some(value),
             Value::Number(_) if key == "nodePort" || key == "healthCheckNodePort" => {
                 Some("<port>".into())
             }
             Value::Number(_) => (value != 0 || !is_status).then_some(value),
-            Value::String(own) => {
-                (!own.is_empty() || !is_status).then(|| self.names.replace(&own).into())
+            Value::String(string) => {
+                (!string.is_empty() || !is_status).then(|| self.names.replace(&string).into())
             }
             Value::Array(items) => {
                 let clean = |item| self.clean("", item, is_status).unwrap_or_else(|| json!({}));
@@ -305,7 +310,7 @@ fn remove(value: &mut Value, pointer: &str, keys: &[&str]) {
 }
 
 /// Turns a list of conditions into a map from the type to `status reason message`.
-fn by_type(object: &mut Value, pointer: &str) {
+fn key_conditions_by_type(object: &mut Value, pointer: &str) {
     let Some(conditions) = object.pointer_mut(pointer) else { return };
     let entry = |condition: &Value| {
         let words = ["status", "reason", "message"].map(|field| text(&condition[field]));
@@ -315,7 +320,7 @@ fn by_type(object: &mut Value, pointer: &str) {
 }
 
 /// Sorts the endpoints and ports, which the controllers take from maps, and writes each endpoint as a line.
-fn slice(slice: &mut Value) {
+fn normalize_endpoint_slice(slice: &mut Value) {
     let line = |endpoint: &Value| {
         let mut words: Vec<String> =
             elements(&endpoint["addresses"]).iter().map(|ip| text(ip).to_owned()).collect();
@@ -344,10 +349,11 @@ fn slice(slice: &mut Value) {
 }
 
 /// A `fieldsV1` tree on one line: `data(a b) metadata(labels(app))`.
-fn field_set(tree: &Value) -> String {
-    let member = |(key, below): (&String, &Value)| {
-        let (key, below) = (key.trim_start_matches("f:").replace('"', ""), field_set(below));
-        if below.is_empty() { key } else { format!("{key}({below})") }
+fn format_field_set(tree: &Value) -> String {
+    let member = |(key, children): (&String, &Value)| {
+        let (key, children) =
+            (key.trim_start_matches("f:").replace('"', ""), format_field_set(children));
+        if children.is_empty() { key } else { format!("{key}({children})") }
     };
     tree.as_object().into_iter().flatten().map(member).collect::<Vec<_>>().join(" ")
 }

@@ -1,4 +1,4 @@
-//! The real side: a control plane that `.ci/real-control-plane/up` has started.
+//! The reference server: a real control plane started by `.ci/real-control-plane/up`.
 
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "it runs in real time")]
 
@@ -6,46 +6,55 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::time::{Duration, Instant};
 
-use crate::client::{Client, Response};
-use crate::driver::Server;
-use crate::kinds::{self, Kind};
-use crate::situation::Request;
+use crate::client::{HttpsClient, Response};
+use crate::driver::ControlPlane;
+use crate::kinds::{self, ResourceKind};
+use crate::situation::HttpRequest;
 use crate::{Result, prova};
 
 /// Longer than the controllers' batching delays of one second, also on a busy machine.
-const SILENCE: Duration = Duration::from_millis(3500);
-const LONGEST_REST: Duration = Duration::from_secs(900);
+const QUIET_PERIOD: Duration = Duration::from_millis(3500);
+const MAX_SETTLE_TIME: Duration = Duration::from_secs(900);
 
-pub(crate) struct Real {
-    client: Client,
+pub(crate) struct RealControlPlane {
+    client: HttpsClient,
     /// One message for each write, or the error that has ended a watch.
     writes: Receiver<Result<()>>,
-    /// Where the stand-in kubelets count the pods for which they have yet to write.
-    owed: PathBuf,
-    shortest_rest: Duration,
+    /// The file in which the fake kubelets count the pods that they have yet to update.
+    pending_pods_file: PathBuf,
+    min_settle_time: Duration,
 }
 
-impl Real {
-    /// A patient one rests at least as long as Prova does.
-    pub(crate) fn connect(kubeconfig: &Path, is_patient: bool) -> Result<Real> {
-        let client = Client::new(kubeconfig)?;
+impl RealControlPlane {
+    /// With `waits_like_prova`, each settle step lasts at least as long as Prova's.
+    pub(crate) fn connect(kubeconfig: &Path, waits_like_prova: bool) -> Result<RealControlPlane> {
+        let client = HttpsClient::new(kubeconfig)?;
         let (sender, writes) = mpsc::channel();
         for kind in kinds::WRITTEN_BY_CONTROLLERS {
             let (client, sender) = (client.clone(), sender.clone());
             std::thread::spawn(move || sender.send(report_writes(&client, kind, &sender)));
         }
-        let shortest_rest = if is_patient { prova::REST } else { Duration::ZERO };
-        Ok(Real { client, writes, owed: kubeconfig.with_file_name("owed"), shortest_rest })
+        let min_settle_time = if waits_like_prova { prova::SETTLE_TIME } else { Duration::ZERO };
+        Ok(RealControlPlane {
+            client,
+            writes,
+            pending_pods_file: kubeconfig.with_file_name("owed"),
+            min_settle_time,
+        })
     }
 }
 
-fn report_writes(client: &Client, kind: Kind, sender: &Sender<Result<()>>) -> Result<()> {
+fn report_writes(
+    client: &HttpsClient,
+    kind: ResourceKind,
+    sender: &Sender<Result<()>>,
+) -> Result<()> {
     loop {
-        for line in client.watch(&kind.root())? {
+        for line in client.watch(&kind.all_namespaces_path())? {
             if line.starts_with(r#"{"type":"ERROR""#) {
                 return Err(format!("the watch of {} has failed: {line}", kind.plural));
             }
-            // A controller that keeps failing counts its Event up for ever.
+            // A controller that keeps failing increments its Event's count forever.
             let is_repetition = kind == kinds::EVENT && line.starts_with(r#"{"type":"MODIFIED""#);
             if !is_repetition && sender.send(Ok(())).is_err() {
                 return Ok(());
@@ -54,28 +63,28 @@ fn report_writes(client: &Client, kind: Kind, sender: &Sender<Result<()>>) -> Re
     }
 }
 
-impl Server for Real {
-    fn send(&mut self, request: &Request) -> Result<Response> {
+impl ControlPlane for RealControlPlane {
+    fn send(&mut self, request: &HttpRequest) -> Result<Response> {
         self.client.send(request)
     }
 
-    fn rest(&mut self) -> Result<Duration> {
+    fn settle(&mut self) -> Result<Duration> {
         let start = Instant::now();
-        while start.elapsed() < LONGEST_REST {
-            match self.writes.recv_timeout(SILENCE) {
+        while start.elapsed() < MAX_SETTLE_TIME {
+            match self.writes.recv_timeout(QUIET_PERIOD) {
                 Ok(write) => write?,
                 Err(RecvTimeoutError::Disconnected) => return Err("all watches have ended".into()),
                 Err(RecvTimeoutError::Timeout) => {
-                    if crate::read(&self.owed)?.trim() == "0"
-                        && start.elapsed() >= self.shortest_rest
+                    if crate::read(&self.pending_pods_file)?.trim() == "0"
+                        && start.elapsed() >= self.min_settle_time
                     {
-                        // A recording takes minutes, so each rest shows as a dot.
+                        // A recording takes minutes, so print a dot for each settle step.
                         eprint!(".");
                         return Ok(start.elapsed());
                     }
                 }
             }
         }
-        Err(format!("the control plane has not come to rest in {} s", LONGEST_REST.as_secs()))
+        Err(format!("the control plane has not come to rest in {} s", MAX_SETTLE_TIME.as_secs()))
     }
 }

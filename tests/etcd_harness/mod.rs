@@ -1,4 +1,4 @@
-//! A small stage for etcd alone: some members, one client, clean links.
+//! A test harness for etcd alone: several members, one client and fault-free links.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -13,25 +13,24 @@ use prova::wire::apiserver_messages::ApiServerIn;
 use prova::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, EtcdResult, WatchRequest, WatchResponse};
 use prova::wire::{Msg, Note};
 
-/// Members, and a client that may talk to any of them.
+/// The etcd members and one client.
 #[derive(Clone)]
-pub(crate) struct Theatre {
+pub(crate) struct EtcdWorld {
     pub(crate) members: Vec<Member>,
-    /// The member that the client talks to next.
+    /// The recipient of the client's next message.
     target: Slot,
-    /// How often it has spoken.
-    spoken: u64,
-    answers: BTreeMap<u64, (SimTime, EtcdResult)>,
+    sent_count: u64,
+    responses: BTreeMap<u64, (SimTime, EtcdResult)>,
     stream: VecDeque<Arc<WatchResponse>>,
 }
 
-impl Theatre {
+impl EtcdWorld {
     fn client(&self) -> Slot {
         Slot(u32::try_from(self.members.len()).expect("few members"))
     }
 }
 
-impl World for Theatre {
+impl World for EtcdWorld {
     type Msg = Msg;
     type Note = Note;
 
@@ -40,16 +39,16 @@ impl World for Theatre {
         let is_client = to == self.client();
         if let Msg::Etcd(message) = event.msg {
             if is_client {
-                // What the test wishes to say; the client says it.
+                // The client forwards messages injected by the test.
                 cx.stream(self.target, message);
-                self.spoken += 1;
+                self.sent_count += 1;
             } else {
                 self.members[to.index()].handle(cx, event.from.slot, message);
             }
         } else if let Msg::ApiServer(ApiServerIn::Etcd(reply)) = event.msg {
             match reply {
                 EtcdReply::Response { id, result } => {
-                    self.answers.insert(id, (cx.now(), *result));
+                    self.responses.insert(id, (cx.now(), *result));
                 }
                 EtcdReply::Watch(response) => self.stream.push_back(response),
                 EtcdReply::Refused => {}
@@ -76,31 +75,29 @@ impl World for Theatre {
     }
 }
 
-/// The stage.
 #[derive(Clone)]
-pub(crate) struct Stage {
-    pub(crate) sim: Sim<Theatre>,
+pub(crate) struct EtcdHarness {
+    pub(crate) sim: Sim<EtcdWorld>,
     sites: Vec<SiteId>,
-    next: u64,
+    last_id: u64,
 }
 
-/// Keeps nothing but may look at every note.
-struct Listener<'a>(&'a mut dyn FnMut(&NoteRecord<Note>));
+struct CallbackObserver<'a>(&'a mut dyn FnMut(&NoteRecord<Note>));
 
-impl Observer<Theatre> for Listener<'_> {
+impl Observer<EtcdWorld> for CallbackObserver<'_> {
     fn before(&mut self, _event: &Event<Msg>) {}
-    fn after(&mut self, _world: &Theatre, notes: &mut Vec<NoteRecord<Note>>) {
+    fn after(&mut self, _world: &EtcdWorld, notes: &mut Vec<NoteRecord<Note>>) {
         notes.drain(..).for_each(|note| (self.0)(&note));
     }
 }
 
-impl Stage {
+impl EtcdHarness {
     /// Members on hosts that are half a millisecond apart, with disks that all take 3 ms.
     pub(crate) fn new(members: usize, config: EtcdConfig, seed: u64) -> Self {
-        Stage::with_spares((members, 0), config, seed)
+        EtcdHarness::with_spares((members, 0), config, seed)
     }
 
-    /// The same with further hosts, on which nothing runs until a member joins.
+    /// Like `new`, with spare hosts that stay idle until a member joins.
     pub(crate) fn with_spares(
         (founders, spares): (usize, usize),
         config: EtcdConfig,
@@ -112,50 +109,50 @@ impl Stage {
         let peers: Arc<[Slot]> = (0..count).map(Slot).collect();
         let mut links = Links::default();
         let zone = links.add_site(None);
-        let cable = LinkSpec::clean(Span::micros(250), Span::ZERO);
+        let link = LinkSpec::clean(Span::micros(250), Span::ZERO);
         let sites: Vec<SiteId> =
-            (0..=members).map(|_| links.add_site(Some((zone, cable)))).collect();
+            (0..=members).map(|_| links.add_site(Some((zone, link)))).collect();
         for (slot, site) in (0..).zip(&sites) {
             links.place(Slot(slot), *site);
         }
-        let theatre = Theatre {
+        let world = EtcdWorld {
             members: (0..members)
-                .map(|place| {
+                .map(|index| {
                     Member::with_initial_cluster_size(
                         config.clone(),
                         peers.clone(),
-                        (place, founders),
+                        (index, founders),
                     )
                 })
                 .collect(),
             target: Slot(0),
-            spoken: 0,
-            answers: BTreeMap::new(),
+            sent_count: 0,
+            responses: BTreeMap::new(),
             stream: VecDeque::new(),
         };
-        let mut sim = Sim::new(theatre, members + 1, links, seed);
+        let mut sim = Sim::new(world, members + 1, links, seed);
         sim.observe(prova::kernel::Detail::Full);
         peers[founders..].iter().for_each(|slot| sim.leave_out(*slot));
         sim.boot();
-        Stage { sim, sites, next: 0 }
+        EtcdHarness { sim, sites, last_id: 0 }
     }
 
-    pub(crate) fn member(&self, place: usize) -> &Member {
-        &self.sim.world().members[place]
+    pub(crate) fn member(&self, index: usize) -> &Member {
+        &self.sim.world().members[index]
     }
 
-    /// The place of the leader with the highest term, if any member that is up leads.
+    /// The index of the leader with the highest term, if any.
     pub(crate) fn leader(&self) -> Option<usize> {
-        let leads = |place: &usize| self.member(*place).node().role() == Role::Leader;
-        let places = 0..self.sim.world().members.len();
-        places.filter(leads).max_by_key(|place| self.member(*place).node().term())
+        let leads = |index: &usize| self.member(*index).node().role() == Role::Leader;
+        let indices = 0..self.sim.world().members.len();
+        indices.filter(leads).max_by_key(|index| self.member(*index).node().term())
     }
 
-    /// Plays until there is a leader that has applied something of its own term.
-    pub(crate) fn settle(&mut self) {
+    /// Runs until a leader has applied an entry of its own term.
+    pub(crate) fn wait_for_leader(&mut self) {
         for _ in 0..600 {
             self.run(Span::millis(50), &mut |_| {});
-            let ready = |place: usize| self.member(place).store().lessor().is_primary();
+            let ready = |index: usize| self.member(index).store().lessor().is_primary();
             if self.leader().is_some_and(ready) {
                 self.run(Span::millis(250), &mut |_| {});
                 return;
@@ -163,71 +160,68 @@ impl Stage {
         }
     }
 
-    pub(crate) fn run(&mut self, span: Span, hear: &mut dyn FnMut(&NoteRecord<Note>)) {
+    pub(crate) fn run(&mut self, span: Span, on_note: &mut dyn FnMut(&NoteRecord<Note>)) {
         let until = self.sim.now() + span;
-        self.sim.run_until(until, &mut Listener(hear));
+        self.sim.run_until(until, &mut CallbackObserver(on_note));
     }
 
-    /// Says something to a member.
-    fn tell(&mut self, place: usize, message: EtcdIn) {
-        self.sim.world_mut().target = Slot(u32::try_from(place).expect("few members"));
+    fn send(&mut self, index: usize, message: EtcdIn) {
+        self.sim.world_mut().target = Slot(u32::try_from(index).expect("few members"));
         let client = self.sim.world().client();
         self.sim.inject(client, message);
-        // The client must have spoken before the next word has another target.
-        let spoken = self.sim.world().spoken;
-        while self.sim.world().spoken == spoken {
-            self.sim.step(&mut Listener(&mut |_| {}));
+        // Wait until the client has sent this message, because the next call changes `target`.
+        let sent_count = self.sim.world().sent_count;
+        while self.sim.world().sent_count == sent_count {
+            self.sim.step(&mut CallbackObserver(&mut |_| {}));
         }
     }
 
-    /// Asks a member, and gives the number of the question.
-    pub(crate) fn ask(&mut self, place: usize, request: EtcdRequest) -> u64 {
-        self.next += 1;
-        let id = self.next;
-        self.tell(place, EtcdIn::Client { id, request: Box::new(request) });
+    /// Returns the request ID without waiting for the response.
+    pub(crate) fn send_request(&mut self, index: usize, request: EtcdRequest) -> u64 {
+        self.last_id += 1;
+        let id = self.last_id;
+        self.send(index, EtcdIn::Client { id, request: Box::new(request) });
         id
     }
 
-    /// Speaks on the watch stream of a member.
-    pub(crate) fn watch(&mut self, place: usize, request: WatchRequest) {
-        self.tell(place, EtcdIn::Watch(Box::new(request)));
+    /// Sends a request on a member's watch stream.
+    pub(crate) fn watch(&mut self, index: usize, request: WatchRequest) {
+        self.send(index, EtcdIn::Watch(Box::new(request)));
     }
 
-    /// The answer to a question, and when it came.
-    pub(crate) fn answer(&mut self, id: u64) -> Option<(SimTime, EtcdResult)> {
-        self.sim.world_mut().answers.remove(&id)
+    /// The response to request `id`, with its arrival time.
+    pub(crate) fn take_response(&mut self, id: u64) -> Option<(SimTime, EtcdResult)> {
+        self.sim.world_mut().responses.remove(&id)
     }
 
-    /// Asks, and waits for the answer; tells how long that took.
-    pub(crate) fn call(&mut self, place: usize, request: EtcdRequest) -> (Span, EtcdResult) {
-        let asked = self.sim.now();
-        let id = self.ask(place, request);
+    /// Sends a request and waits. Returns the latency and the response.
+    pub(crate) fn call(&mut self, index: usize, request: EtcdRequest) -> (Span, EtcdResult) {
+        let sent_at = self.sim.now();
+        let id = self.send_request(index, request);
         loop {
-            if let Some((at, result)) = self.answer(id) {
-                return (at.since(asked), result);
+            if let Some((at, result)) = self.take_response(id) {
+                return (at.since(sent_at), result);
             }
-            assert!(self.sim.now().since(asked) < Span::secs(60), "a member answers in the end");
-            self.sim.step(&mut Listener(&mut |_| {}));
+            assert!(self.sim.now().since(sent_at) < Span::secs(60), "a member answers in the end");
+            self.sim.step(&mut CallbackObserver(&mut |_| {}));
         }
     }
 
-    /// What has arrived on the watch stream.
-    pub(crate) fn heard(&mut self) -> Vec<Arc<WatchResponse>> {
+    pub(crate) fn take_watch_responses(&mut self) -> Vec<Arc<WatchResponse>> {
         self.sim.world_mut().stream.drain(..).collect()
     }
 
-    /// Cuts some members off from all others; the client still reaches everybody.
-    pub(crate) fn cut(&mut self, places: &[usize]) {
+    /// Isolates the given members from the rest. The client still reaches all members.
+    pub(crate) fn partition(&mut self, indices: &[usize]) {
         let members = self.sim.world().members.len();
-        let here: Vec<SiteId> = places.iter().map(|place| self.sites[*place]).collect();
-        let there: Vec<SiteId> = (0..members)
-            .filter(|place| !places.contains(place))
-            .map(|place| self.sites[place])
+        let isolated: Vec<SiteId> = indices.iter().map(|index| self.sites[*index]).collect();
+        let others: Vec<SiteId> = (0..members)
+            .filter(|index| !indices.contains(index))
+            .map(|index| self.sites[index])
             .collect();
-        self.sim.links_mut().cut(&here, &there, true);
+        self.sim.links_mut().cut(&isolated, &others, true);
     }
 
-    /// Joins everybody again.
     pub(crate) fn heal(&mut self) {
         self.sim.links_mut().heal_all();
     }

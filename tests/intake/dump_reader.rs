@@ -1,4 +1,4 @@
-//! Reading a dump object by object gives what reading it as a whole gives, or declines.
+//! Tests that the incremental dump reader either matches the full YAML reader or declines the input.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -16,17 +16,18 @@ const VALUES: &str = "a¦ğ ş¦--flag=x¦a:b¦a#b¦a, [b]¦7¦-1.5¦0644¦yes¦
     'it''s \"so\"'¦\"a\\\"b\\\\c\\n\\t'\"¦\"\\u011f\"¦a¶b¶- c¦'a¶b'¦\"a \\¶\\ b¶c\"¦'a\n¶b'¦a\n¶b¦\
     |¶a¶  b\n¶# c¦|-¶a: b¶ \n¦|¶a¶\tb¦|+¶a\n¦>-¶a¶b¦|2¶ a¦[a, {b: c}]¦a # b¦!!str 7¦";
 const KEYS: &str = "a¦b¦.¦f:c¦k:{\"d\":1}¦\"e f\"¦'g'¦ğ¦80¦items¦-h";
-/// What a mutation puts into a text.
-const SIGNS: &str = "¦ ¦  ¦\n¦\n\n¦\n ¦\n  ¦\t¦\r¦\r\n¦#¦ #¦:¦: ¦-¦- ¦? ¦'¦\"¦\\¦|¦>¦[¦]¦{¦}¦,¦&a ¦*a¦!¦%¦\
+/// Tokens that mutations insert.
+const TOKENS: &str = "¦ ¦  ¦\n¦\n\n¦\n ¦\n  ¦\t¦\r¦\r\n¦#¦ #¦:¦: ¦-¦- ¦? ¦'¦\"¦\\¦|¦>¦[¦]¦{¦}¦,¦&a ¦*a¦!¦%¦\
     \n---\n¦\n...\n¦\n# a\n¦\u{feff}¦\u{85}¦\u{1}¦\u{7f}¦<<: ¦a";
 
-fn words(all: &'static str) -> Vec<&'static str> {
+fn split_list(all: &'static str) -> Vec<&'static str> {
     all.split('¦').collect()
 }
 
-/// A value as it stands behind `key:` in the first column.
+/// Generates the text that follows a top-level `key:`.
 fn value() -> impl Strategy<Value = String> {
-    let leaf = select(words(VALUES)).prop_map(|text| format!(" {}", text.replace('¶', "\n  ")));
+    let leaf =
+        select(split_list(VALUES)).prop_map(|text| format!(" {}", text.replace('¶', "\n  ")));
     leaf.prop_recursive(4, 24, 3, |inner| {
         let indented = |text: String| format!("\n{text}").replace('\n', "\n  ");
         let items = prop::collection::vec(inner.clone(), 1..4).prop_map(|all| sequence(&all));
@@ -39,7 +40,7 @@ fn value() -> impl Strategy<Value = String> {
 }
 
 fn mapping(value: impl Strategy<Value = String>) -> impl Strategy<Value = String> {
-    prop::collection::btree_map(select(words(KEYS)), value, 1..4).prop_map(|entries| {
+    prop::collection::btree_map(select(split_list(KEYS)), value, 1..4).prop_map(|entries| {
         entries.iter().map(|(key, value)| format!("{key}:{value}")).collect::<Vec<_>>().join("\n")
     })
 }
@@ -53,13 +54,13 @@ fn sequence(values: &[String]) -> String {
     values.iter().map(item).collect::<Vec<_>>().join("\n")
 }
 
-/// Lists and single objects, one after the other.
+/// Generates a YAML stream of lists and single objects.
 fn stream() -> impl Strategy<Value = String> {
     let object = value().prop_map(|value| format!("kind: A\nspec:{value}")).boxed();
     let list = (prop::collection::vec(object.clone(), 1..4), select(vec!["\n", "\n  "]));
     let list = list.prop_map(|(objects, line)| {
         let items: Vec<_> =
-            objects.iter().map(|it| format!("\n{it}").replace('\n', "\n  ")).collect();
+            objects.iter().map(|object| format!("\n{object}").replace('\n', "\n  ")).collect();
         let items = format!("\n{}", sequence(&items)).replace('\n', line);
         format!("apiVersion: v1\nitems:{items}\nkind: List")
     });
@@ -68,17 +69,17 @@ fn stream() -> impl Strategy<Value = String> {
         .prop_map(|(all, line)| (all.join("\n---\n") + "\n").replace('\n', line))
 }
 
-fn without_ids(node: &mut SyntaxNode) {
+fn clear_ids(node: &mut SyntaxNode) {
     node.id = 0;
     if let Value::Seq(items) = &mut node.value {
-        items.iter_mut().for_each(without_ids);
+        items.iter_mut().for_each(clear_ids);
     } else if let Value::Map(entries) = &mut node.value {
-        entries.iter_mut().for_each(|entry| without_ids(&mut entry.value));
+        entries.iter_mut().for_each(|entry| clear_ids(&mut entry.value));
     }
 }
 
-/// The documents of a text, put together from its pieces.
-fn from_pieces(file: &SourceFile) -> Option<Vec<SyntaxNode>> {
+/// Reassembles the documents from the incremental reader's output.
+fn read_incrementally(file: &SourceFile) -> Option<Vec<SyntaxNode>> {
     let (mut documents, mut items) = (Vec::new(), Vec::new());
     yaml::read_streaming(file, &mut |piece| {
         match piece {
@@ -86,9 +87,9 @@ fn from_pieces(file: &SourceFile) -> Option<Vec<SyntaxNode>> {
             DocumentPart::Document(mut root) => {
                 if let Value::Map(entries) = &mut root.value
                     && let Some(list) = entries.iter_mut().find(|entry| entry.key == "items")
-                    && let Value::Seq(own) = &mut list.value.value
+                    && let Value::Seq(sequence) = &mut list.value.value
                 {
-                    own.append(&mut items);
+                    sequence.append(&mut items);
                 }
                 documents.push(root);
             }
@@ -98,15 +99,16 @@ fn from_pieces(file: &SourceFile) -> Option<Vec<SyntaxNode>> {
     Some(documents)
 }
 
-/// Fails unless both readings agree in values and positions; returns whether pieces were read.
-fn compare(text: &str) -> bool {
-    let (file, mut found) = (SourceFile::new("a.yaml", text), Diagnostics::new());
-    let Some(mut pieces) = from_pieces(&file) else { return false };
-    let whole = yaml::read(&file, (FileId::default(), file.whole()), &mut found);
+/// Asserts that both readers give the same values and positions. Returns false if the incremental reader
+/// declined.
+fn compare_readers(text: &str) -> bool {
+    let (file, mut diagnostics) = (SourceFile::new("a.yaml", text), Diagnostics::new());
+    let Some(mut pieces) = read_incrementally(&file) else { return false };
+    let whole = yaml::read(&file, (FileId::default(), file.whole()), &mut diagnostics);
     let mut whole: Vec<SyntaxNode> = whole.into_iter().map(|document| document.root).collect();
     whole.retain(|root| root.value != Value::Null);
-    pieces.iter_mut().chain(&mut whole).for_each(without_ids);
-    assert_eq!(found.iter().count(), 0, "{text:?}");
+    pieces.iter_mut().chain(&mut whole).for_each(clear_ids);
+    assert_eq!(diagnostics.iter().count(), 0, "{text:?}");
     assert_eq!(pieces, whole, "{text:?}");
     true
 }
@@ -115,21 +117,21 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn block_style_is_read_in_pieces_with_the_same_values_and_positions(text in stream()) {
-        prop_assert!(compare(&text), "declined: {text:?}");
+    fn incremental_reader_matches_the_full_reader_on_block_style(text in stream()) {
+        prop_assert!(compare_readers(&text), "declined: {text:?}");
     }
 
     #[test]
-    fn a_damaged_text_is_read_the_same_or_declined(
+    fn mutated_input_is_read_identically_or_declined(
         text in stream(),
-        changes in prop::collection::vec((any::<Index>(), 0..3_usize, select(words(SIGNS))), 12),
+        changes in prop::collection::vec((any::<Index>(), 0..3_usize, select(split_list(TOKENS))), 12),
     ) {
-        let letters: Vec<char> = text.chars().collect();
-        for (at, removed, sign) in changes {
-            let at = at.index(letters.len());
-            let before = String::from_iter(&letters[..at]) + sign;
-            compare(&before);
-            compare(&(before + &String::from_iter(letters.iter().skip(at + removed))));
+        let chars: Vec<char> = text.chars().collect();
+        for (at, removed, token) in changes {
+            let at = at.index(chars.len());
+            let before = String::from_iter(&chars[..at]) + token;
+            compare_readers(&before);
+            compare_readers(&(before + &String::from_iter(chars.iter().skip(at + removed))));
         }
     }
 }
@@ -138,19 +140,22 @@ proptest! {
 fn a_separator_is_found_at_every_offset() {
     for value in ["b", "b-", "b--", "b---"] {
         let file = SourceFile::new("a.yaml", format!("a: {value}\n---\n---\nc: {value}\n---"));
-        assert_eq!(from_pieces(&file).map(|documents| documents.len()), Some(2), "{value}");
+        assert_eq!(read_incrementally(&file).map(|documents| documents.len()), Some(2), "{value}");
     }
 }
 
 #[test]
-fn json_lists_and_streams_are_read_in_pieces() {
+fn json_lists_and_streams_are_read_incrementally() {
     let list = r#"{"items": [{"a": [1, "ğ\n"]}, {"items": [null]}], "kind": "List"}"#;
-    assert!(compare(list) && compare(&format!("{list}{list}\n---\na: b\n")));
-    assert!(!compare(&list[..list.len() - 1]) && !compare(r#"{"items": [{"a": 1, "a": 2}]}"#));
+    assert!(compare_readers(list) && compare_readers(&format!("{list}{list}\n---\na: b\n")));
+    assert!(
+        !compare_readers(&list[..list.len() - 1])
+            && !compare_readers(r#"{"items": [{"a": 1, "a": 2}]}"#)
+    );
 }
 
 /// The objects and the remaining text of a dump, as a debug print.
-fn loaded(text: &str) -> (String, String) {
+fn load_dump(text: &str) -> (String, String) {
     let loaded = scenario::load(
         &["d.yaml"],
         &Overrides::default(),
@@ -161,13 +166,13 @@ fn loaded(text: &str) -> (String, String) {
 }
 
 #[test]
-fn a_dump_gives_the_same_cluster_whichever_way_it_is_read() {
+fn both_readers_load_the_same_cluster_from_a_dump() {
     let dump = include_str!("../../scenarios/dumps/shop.yaml");
     let anchored = "unused: &a b\n";
     let whole = format!("{dump}{anchored}");
-    assert!(compare(dump) && !compare(&whole));
-    let (cluster, text) = loaded(dump);
-    assert!(loaded(&whole) == (cluster, text + anchored));
+    assert!(compare_readers(dump) && !compare_readers(&whole));
+    let (cluster, text) = load_dump(dump);
+    assert!(load_dump(&whole) == (cluster, text + anchored));
 }
 
 #[test]
@@ -176,7 +181,7 @@ fn secrets_are_removed_from_a_list_that_names_its_kind_last() {
     for kind in ["", "  kind: Other\n"] {
         let item = format!("- data:\n    a: Z2l6bGk=\n{kind}  metadata:\n    name: a\n");
         let (cluster, text) =
-            loaded(&format!("{dump}---\napiVersion: v1\nitems:\n{item}kind: SecretList\n"));
+            load_dump(&format!("{dump}---\napiVersion: v1\nitems:\n{item}kind: SecretList\n"));
         assert!(!cluster.contains("Z2l6bGk") && !text.contains("Z2l6bGk"), "{kind}");
     }
 }

@@ -1,7 +1,7 @@
-//! Every broken text under `scenarios/invalid/` gives exactly the findings beside it.
+//! Every file in `scenarios/invalid/` produces exactly the diagnostics in its `.expected` file.
 //!
-//! `PROVA_REWRITE=1 cargo test --test intake invalid` writes the `.expected` files anew; whoever does that
-//! reads the difference.
+//! `PROVA_REWRITE=1 cargo test --test intake invalid` regenerates the `.expected` files. Review the diff
+//! afterwards.
 
 #![expect(clippy::disallowed_methods, reason = "the switch that rewrites golden files")]
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
@@ -13,8 +13,8 @@ use prova::scenario::source::ReadError;
 use prova::scenario::{self, Overrides, render_diagnostics};
 use prova::texts::Lang;
 
-/// Fewer broken texts than this would mean that some were lost.
-const TEXTS_MIN: usize = 60;
+/// Guards against test files going missing.
+const MIN_INVALID_FILES: usize = 60;
 
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/invalid")
@@ -25,7 +25,7 @@ fn read(name: &str) -> Result<String, ReadError> {
     String::from_utf8(bytes).map_err(|_| ReadError::NotUtf8)
 }
 
-fn broken_texts() -> Vec<String> {
+fn invalid_files() -> Vec<String> {
     let entries = fs::read_dir(folder()).unwrap();
     let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
     let mut names: Vec<String> =
@@ -35,55 +35,56 @@ fn broken_texts() -> Vec<String> {
 }
 
 #[test]
-fn every_broken_text_gives_its_golden_findings() {
+fn diagnostics_match_the_golden_files() {
     let rewrite = std::env::var("PROVA_REWRITE").is_ok();
-    let names = broken_texts();
-    assert!(names.len() >= TEXTS_MIN, "only {} broken texts", names.len());
+    let names = invalid_files();
+    assert!(names.len() >= MIN_INVALID_FILES, "only {} broken texts", names.len());
     let mut differences = String::new();
     for name in names {
         let loaded = scenario::load(&[&name], &Overrides::default(), &read);
-        let shown = render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, Lang::Tr);
+        let rendered =
+            render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, Lang::Tr);
         let golden = folder().join(format!("{name}.expected"));
         if rewrite {
-            fs::write(&golden, &shown).unwrap();
-        } else if fs::read_to_string(&golden).unwrap_or_default() != shown {
-            differences.push_str(&format!("=== {name}\n{shown}\n"));
+            fs::write(&golden, &rendered).unwrap();
+        } else if fs::read_to_string(&golden).unwrap_or_default() != rendered {
+            differences.push_str(&format!("=== {name}\n{rendered}\n"));
         }
     }
     assert!(differences.is_empty(), "these findings changed:\n{differences}");
 }
 
 #[test]
-fn every_broken_text_has_a_finding_and_every_finding_speaks_both_languages() {
-    for name in broken_texts() {
+fn every_invalid_file_has_diagnostics_in_both_languages() {
+    for name in invalid_files() {
         let loaded = scenario::load(&[&name], &Overrides::default(), &read);
         assert!(!loaded.diagnostics.is_empty(), "{name} is not broken");
-        for found in &loaded.diagnostics {
+        for diagnostic in &loaded.diagnostics {
             for lang in [Lang::Tr, Lang::En] {
-                let text = render_diagnostics::to_text(found, &loaded.files, lang);
-                let holes = prova::texts::placeholders(&text);
-                let inside: Vec<_> =
-                    holes.iter().filter(|hole| text.contains(&format!("{{{hole}}}"))).collect();
-                let known = loaded
-                    .files
+                let text = render_diagnostics::to_text(diagnostic, &loaded.files, lang);
+                let placeholders = prova::texts::placeholders(&text);
+                let unfilled: Vec<_> = placeholders
                     .iter()
-                    .any(|file| inside.iter().any(|hole| file.text.contains(**hole)));
-                assert!(inside.is_empty() || known, "{name}: an unfilled hole in\n{text}");
+                    .filter(|placeholder| text.contains(&format!("{{{placeholder}}}")))
+                    .collect();
+                let is_in_source = loaded.files.iter().any(|file| {
+                    unfilled.iter().any(|placeholder| file.text.contains(**placeholder))
+                });
+                assert!(unfilled.is_empty() || is_in_source, "{name}: an unfilled hole in\n{text}");
             }
-            let json = render_diagnostics::to_json(found, &loaded.files, Lang::En);
+            let json = render_diagnostics::to_json(diagnostic, &loaded.files, Lang::En);
             assert!(json["line"].as_u64() >= Some(1) && json["code"].is_string(), "{name}: {json}");
         }
     }
 }
 
-/// Codes whose texts are too large or not UTF-8; `tests/cli/input` makes those.
+/// Codes for oversized or non-UTF-8 input, which `tests/cli/input` covers.
 const INPUT_CODES: &[&str] = &["P0008", "P0009", "P0117", "P0118", "P0166", "P0542"];
 
-/// Codes that no scenario can cause: they are about files that cannot be had, about chapters and
-/// the learner's progress (the tests of `course` hold those), about a reader's own keys (those of
-/// `dashboard::key_bindings_parser` do), about what is typed during a run (`tests/dashboard/main.rs` does), about
-/// objects too large to keep here (`manifest::json_to_api_types` makes one), and about whole dumps
-/// (`tests/scenarios/dumps.rs` has one).
+/// Codes that no scenario can trigger: unreadable files, chapters and learner progress (tested in `course`),
+/// custom key bindings (`dashboard::key_bindings_parser`), commands typed during a run
+/// (`tests/dashboard/main.rs`), oversized objects (`manifest::json_to_api_types`) and dumps
+/// (`tests/scenarios/dumps.rs`).
 const FILE_CODES: &[&str] = &[
     "P0002", "P0003", "P0005", "P0006", "P0336", "P0420", "P0601", "P0602", "P0603", "P0801",
     "P0802", "P0803", "P0804", "P0901", "P0902", "P0903", "P0904", "P0905", "P0906", "P0907",
@@ -91,8 +92,8 @@ const FILE_CODES: &[&str] = &[
 ];
 
 #[test]
-fn every_code_stands_in_a_golden_file() {
-    let golden: String = broken_texts()
+fn every_diagnostic_code_appears_in_a_golden_file() {
+    let golden: String = invalid_files()
         .iter()
         .map(|name| fs::read_to_string(folder().join(format!("{name}.expected"))).unwrap())
         .collect();
@@ -100,22 +101,21 @@ fn every_code_stands_in_a_golden_file() {
         .map(|entry| entry.code)
         .filter(|code| !golden.contains(&format!("[{code}]")) && !FILE_CODES.contains(code))
         .filter(|code| !INPUT_CODES.contains(code))
-        // `tests/cli/catalog.rs` shows those of catalogue entries, in both languages.
+        // `tests/cli/catalog.rs` covers the catalogue codes in both languages.
         .filter(|code| !code.starts_with("P07"))
         .collect();
     assert!(missing.is_empty(), "no broken text shows {missing:?}");
 }
 
-/// The findings of one manifest.
-fn findings(text: &str) -> Vec<scenario::diagnostic::Diagnostic> {
+fn manifest_diagnostics(text: &str) -> Vec<scenario::diagnostic::Diagnostic> {
     let read = |_: &str| Ok::<_, ReadError>(text.to_owned());
     scenario::load::manifests(&["a.yaml"], &read).diagnostics
 }
 
 #[test]
-fn objects_are_refused_and_taken_as_by_a_real_api_server() {
+fn validation_matches_a_real_api_server() {
     use serde_json::Value;
-    let (mut object, mut wrong) = (Value::Null, Vec::new());
+    let (mut object, mut mismatches) = (Value::Null, Vec::new());
     let lines = include_str!("../samples/verdicts.txt").lines();
     for line in lines.filter(|line| !line.is_empty() && !line.starts_with('#')) {
         let (verdict, rest) = line.split_once(' ').unwrap();
@@ -133,12 +133,13 @@ fn objects_are_refused_and_taken_as_by_a_real_api_server() {
             }
             changed
         };
-        let found = findings(&changed.to_string());
-        let is_refused =
-            found.iter().any(|own| own.severity == scenario::diagnostic::Severity::Error);
+        let diagnostics = manifest_diagnostics(&changed.to_string());
+        let is_refused = diagnostics
+            .iter()
+            .any(|diagnostic| diagnostic.severity == scenario::diagnostic::Severity::Error);
         if is_refused != (verdict == "refused") {
-            wrong.push(format!("{}: {line}", object["kind"]));
+            mismatches.push(format!("{}: {line}", object["kind"]));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }

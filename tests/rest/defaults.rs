@@ -1,20 +1,20 @@
-//! Defaults that responses show and the simulation does not store.
+//! Tests of defaults that appear in responses but are not stored by the simulation.
 
 use serde_json::{Value, json};
 
-use crate::session::{APPLY, DEPLOYMENTS, EMPTY, MERGE, Session, deployment};
+use crate::session::{APPLY, DEPLOYMENTS, EMPTY, MERGE, RestSession, deployment};
 
 const STRATEGIC: &str = "application/strategic-merge-patch+json";
 const WEB: &str = "/apis/apps/v1/namespaces/default/deployments/web";
 
-/// A Deployment with a probe and a volume, which states their defaults or omits them.
-fn web(states_defaults: bool) -> Value {
+/// A Deployment with a probe and a volume, with their defaults either explicit or omitted.
+fn web_deployment(explicit_defaults: bool) -> Value {
     let mut web = deployment("web", 1);
     let spec = &mut web["spec"]["template"]["spec"];
     spec["serviceAccountName"] = "default".into();
     spec["volumes"] = json!([{"name": "data", "configMap": {"name": "a", "optional": true}}]);
     spec["containers"][0]["readinessProbe"] = json!({"httpGet": {"port": 80}});
-    if states_defaults {
+    if explicit_defaults {
         spec["dnsPolicy"] = "ClusterFirst".into();
         spec["securityContext"] = json!({});
         spec["serviceAccount"] = "default".into();
@@ -25,26 +25,27 @@ fn web(states_defaults: bool) -> Value {
     web
 }
 
-fn session_with(web: &Value) -> Session {
-    let mut session = Session::of(EMPTY);
+fn session_with(web: &Value) -> RestSession {
+    let mut session = RestSession::new(EMPTY);
     assert_eq!(session.send("POST", DEPLOYMENTS, web).0, 201);
-    session.play(20);
+    session.advance(20);
     session
 }
 
-fn items(session: &mut Session, target: &str) -> Vec<Value> {
+fn items(session: &mut RestSession, target: &str) -> Vec<Value> {
     session.get(target).1["items"].as_array().cloned().expect("a list")
 }
 
-fn replica_sets(session: &mut Session) -> usize {
-    session.play(20);
+fn count_replica_sets(session: &mut RestSession) -> usize {
+    session.advance(20);
     items(session, "/apis/apps/v1/namespaces/default/replicasets").len()
 }
 
 #[test]
-fn a_template_shows_the_same_defaults_whether_or_not_it_states_them() {
-    let [omitted, stated] = [false, true]
-        .map(|states| session_with(&web(states)).get(WEB).1["spec"]["template"]["spec"].take());
+fn explicit_and_omitted_defaults_give_the_same_template() {
+    let [omitted, stated] = [false, true].map(|states| {
+        session_with(&web_deployment(states)).get(WEB).1["spec"]["template"]["spec"].take()
+    });
     assert_eq!(omitted, stated);
     let container = &omitted["containers"][0];
     assert_eq!(container["terminationMessagePath"], "/dev/termination-log");
@@ -54,9 +55,9 @@ fn a_template_shows_the_same_defaults_whether_or_not_it_states_them() {
 }
 
 #[test]
-fn stating_or_omitting_a_default_starts_no_rollout() {
-    for states_defaults in [false, true] {
-        let mut session = session_with(&web(states_defaults));
+fn adding_or_omitting_a_default_does_not_start_a_rollout() {
+    for explicit_defaults in [false, true] {
+        let mut session = session_with(&web_deployment(explicit_defaults));
         let (_, served) = session.get(WEB);
         let (_, same) = session.send("PUT", WEB, &served);
         assert_eq!(same, served);
@@ -66,25 +67,25 @@ fn stating_or_omitting_a_default_starts_no_rollout() {
         let label = json!({"metadata": {"labels": {"write": "patch"}}});
         let apply = format!("{WEB}?fieldManager=test");
         // A change of the annotations would raise the generation too.
-        let mut replacement = web(!states_defaults);
+        let mut replacement = web_deployment(!explicit_defaults);
         replacement["metadata"]["annotations"] = served["metadata"]["annotations"].clone();
         let writes = [
             session.send("PUT", WEB, &labelled),
             session.send_as("PATCH", WEB, (MERGE, &label)),
-            session.send_as("PATCH", &apply, (APPLY, &web(!states_defaults))),
+            session.send_as("PATCH", &apply, (APPLY, &web_deployment(!explicit_defaults))),
             session.send("PUT", WEB, &replacement),
         ];
         for (code, written) in writes {
             assert_eq!((code, &written["metadata"]["generation"]), (200, &json!(1)), "{written}");
         }
-        assert_eq!(replica_sets(&mut session), 1);
+        assert_eq!(count_replica_sets(&mut session), 1);
         session.assert_replays();
     }
 }
 
 #[test]
 fn a_pod_can_be_written_back_with_a_new_label() {
-    let mut session = session_with(&web(false));
+    let mut session = session_with(&web_deployment(false));
     let pods = "/api/v1/namespaces/default/pods";
     let mut pod = items(&mut session, pods).remove(0);
     assert_eq!(pod["spec"]["serviceAccount"], "default");
@@ -97,15 +98,15 @@ fn a_pod_can_be_written_back_with_a_new_label() {
 #[test]
 fn a_rollback_over_a_changed_default_reuses_its_replica_set() {
     let probes = [json!({"httpGet": {"path": "/ready"}}), Value::Null];
-    for (states_defaults, probe) in [false, true].into_iter().zip(probes) {
-        let mut session = session_with(&web(states_defaults));
+    for (explicit_defaults, probe) in [false, true].into_iter().zip(probes) {
+        let mut session = session_with(&web_deployment(explicit_defaults));
         let before = session.get(WEB).1["spec"]["template"].take();
         let spec = json!({"containers": [{"name": "main", "readinessProbe": probe}]});
         let patch = json!({"spec": {"template": {"spec": spec}}});
         assert_eq!(session.send_as("PATCH", WEB, (STRATEGIC, &patch)).0, 200);
-        assert_eq!(replica_sets(&mut session), 2);
+        assert_eq!(count_replica_sets(&mut session), 2);
         assert_eq!(session.kubectl("rollout undo deployment/web").0, 0);
-        assert_eq!(replica_sets(&mut session), 2);
+        assert_eq!(count_replica_sets(&mut session), 2);
         assert_eq!(session.get(WEB).1["spec"]["template"], before);
         session.assert_replays();
     }
@@ -113,25 +114,26 @@ fn a_rollback_over_a_changed_default_reuses_its_replica_set() {
 
 #[test]
 fn a_rollback_of_a_daemon_set_reuses_its_revision() {
-    let mut session = Session::of(EMPTY);
-    let mut set = web(false);
+    let mut session = RestSession::new(EMPTY);
+    let mut set = web_deployment(false);
     set["kind"] = "DaemonSet".into();
     set["spec"].as_object_mut().expect("a spec").remove("replicas");
     assert_eq!(session.send("POST", "/apis/apps/v1/namespaces/default/daemonsets", &set).0, 201);
     for line in ["set image daemonset/web main=app:v2", "rollout undo daemonset/web"] {
-        session.play(20);
+        session.advance(20);
         assert_eq!(session.kubectl(line).0, 0, "{line}");
     }
-    session.play(20);
+    session.advance(20);
     let revisions = items(&mut session, "/apis/apps/v1/namespaces/default/controllerrevisions");
-    let mut numbers: Vec<_> = revisions.iter().map(|own| own["revision"].as_i64()).collect();
+    let mut numbers: Vec<_> =
+        revisions.iter().map(|revision| revision["revision"].as_i64()).collect();
     numbers.sort_unstable();
     assert_eq!(numbers, [Some(2), Some(3)]);
 }
 
 #[test]
-fn the_older_service_account_field_follows_the_newer() {
-    let mut session = session_with(&web(true));
+fn deprecated_service_account_field_mirrors_service_account_name() {
+    let mut session = session_with(&web_deployment(true));
     let patch = json!({"spec": {"template": {"spec": {"serviceAccountName": "other"}}}});
     let (_, patched) = session.send_as("PATCH", WEB, (MERGE, &patch));
     assert_eq!(patched["spec"]["template"]["spec"]["serviceAccount"], "other");

@@ -1,7 +1,7 @@
-//! The built-in kubectl prints what the real one printed against `prova serve` at the same moment.
+//! Compares the built-in kubectl's output with recordings of the real kubectl against `prova serve`.
 //!
-//! `.ci/record-kubectl` writes the records. Each command runs on a copy of the timeline; the timeline
-//! itself goes on with the writes of the real kubectl.
+//! `.ci/record-kubectl` writes the recordings. Each command runs on a copy of the timeline, while the
+//! original replays the real kubectl's writes.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -13,18 +13,18 @@ use regex_lite::Regex;
 
 use crate::session::plan;
 
-fn file(name: &str) -> PathBuf {
+fn fixture_path(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/kubectl").join(name)
 }
 
-fn text(name: &str) -> String {
-    std::fs::read_to_string(file(name)).expect(name)
+fn read_fixture(name: &str) -> String {
+    std::fs::read_to_string(fixture_path(name)).expect(name)
 }
 
 /// The exit code, the standard output and the standard error.
-fn run(mut timeline: Timeline, line: &str) -> (i32, String, String) {
-    let words = prova_kubectl::split(line).expect("a command line");
-    let mut command = match KubectlSession::new(&words) {
+fn run_kubectl(mut timeline: Timeline, line: &str) -> (i32, String, String) {
+    let args = prova_kubectl::split(line).expect("a command line");
+    let mut command = match KubectlSession::new(&args) {
         Ok(command) => command,
         Err(usage) => return (1, String::new(), usage),
     };
@@ -36,7 +36,7 @@ fn run(mut timeline: Timeline, line: &str) -> (i32, String, String) {
             }
             KubectlProgress::NeedsManifests(name) | KubectlProgress::NeedsFile(name) => {
                 let missing = format!("the path {name:?} does not exist");
-                let bytes = std::fs::read(file(&name)).map_err(|_| missing);
+                let bytes = std::fs::read(fixture_path(&name)).map_err(|_| missing);
                 command.provide(bytes.map(|bytes| vec![(name, bytes)]));
             }
             KubectlProgress::Waits if !timeline.run().is_over() => {
@@ -84,14 +84,14 @@ impl Masks {
 }
 
 #[test]
-fn the_built_in_kubectl_prints_what_the_real_one_printed() {
-    let mut empty = Plan::clone(&plan(&text("session.ron")));
+fn built_in_kubectl_matches_the_recorded_output() {
+    let mut empty = Plan::clone(&plan(&read_fixture("session.ron")));
     let mut writes = std::mem::take(&mut empty.steps).into_iter().peekable();
     empty.until += Span::mins(10);
     let mut timeline = Timeline::new(Arc::new(empty), RunOptions { seed: None, observe: false })
         .expect("a cluster");
     let (masks, expected, mut compared, mut differences) =
-        (Masks::new(), text("expected.txt"), Vec::new(), Vec::new());
+        (Masks::new(), read_fixture("expected.txt"), Vec::new(), Vec::new());
     for record in format!("\n{expected}").split("\n=== ").skip(1) {
         let (head, real) = record.split_once('\n').expect("a record");
         let (at, command) = head.split_once(' ').expect("a time");
@@ -102,28 +102,28 @@ fn the_built_in_kubectl_prints_what_the_real_one_printed() {
             timeline.act(UserAction::new(write.action.value, ""));
         }
         timeline.seek(at);
-        let (code, stdout, stderr) = run(timeline.clone(), line);
+        let (code, stdout, stderr) = run_kubectl(timeline.clone(), line);
         let printed = stdout
             .lines()
-            .map(|it| format!("out {it}\n"))
-            .chain(stderr.lines().map(|it| format!("err {it}\n")));
+            .map(|line| format!("out {line}\n"))
+            .chain(stderr.lines().map(|line| format!("err {line}\n")));
         let ours =
             masks.apply((mode, line), &format!("exit {code}\n{}", printed.collect::<String>()));
         let real = masks.apply((mode, line), real);
-        if let Some(place) =
+        if let Some(index) =
             (0..ours.len().max(real.len())).find(|at| ours.get(*at) != real.get(*at))
         {
             differences.push(format!(
                 "{line}\n  real: {:?}\n  ours: {:?}",
-                real.get(place),
-                ours.get(place)
+                real.get(index),
+                ours.get(index)
             ));
         }
         compared.push(command.to_owned());
     }
     assert!(differences.is_empty(), "{} differ:\n{}", differences.len(), differences.join("\n"));
-    let listed = text("commands.txt");
+    let listed = read_fixture("commands.txt");
     let listed: Vec<&str> =
-        listed.lines().filter(|it| !it.is_empty() && !it.starts_with('#')).collect();
+        listed.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
     assert_eq!(compared, listed, "commands.txt has changed: run .ci/record-kubectl");
 }

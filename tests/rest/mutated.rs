@@ -9,9 +9,9 @@ use prova::lab::ClientOutput;
 use prova_protocol::message::{Credential, JSON, Request};
 use serde_json::{Value, json};
 
-use crate::session::{APPLY, EMPTY, MERGE, Session, body, config_map, deployment};
+use crate::session::{APPLY, EMPTY, MERGE, RestSession, body, config_map, deployment};
 
-/// Requests to one cluster. Many succeed, and a cluster that has lost everything tests little.
+/// Requests per cluster. Many succeed, so the cluster is recreated before all of its objects are deleted.
 const BATCH: u64 = 500;
 
 const QUERIES: [&str; 20] = [
@@ -54,7 +54,7 @@ fn pod_spec() -> Value {
             "ports": [{"containerPort": 80}], "resources": {"requests": {"cpu": "100m", "memory": "1Mi"}}}]})
 }
 
-fn definition() -> Value {
+fn gear_crd() -> Value {
     let mut definition = object(
         "apiextensions.k8s.io/v1",
         "CustomResourceDefinition",
@@ -124,7 +124,7 @@ fn grouped_objects() -> Vec<(&'static str, Value)> {
 /// Valid objects of the core group and a CRD, each with its collection. All are called `a`.
 fn core_objects() -> Vec<(&'static str, Value)> {
     vec![
-        ("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition()),
+        ("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", gear_crd()),
         ("/api/v1/namespaces/default/configmaps", config_map("a", &json!({"k": "v"}))),
         ("/api/v1/namespaces/default/pods", object("v1", "Pod", pod_spec())),
         (
@@ -159,11 +159,11 @@ fn core_objects() -> Vec<(&'static str, Value)> {
     ]
 }
 
-fn pick<'a, T>(random: &mut Stream, items: &'a [T]) -> &'a T {
-    &items[random.index(items.len())]
+fn pick<'a, T>(rng: &mut Stream, items: &'a [T]) -> &'a T {
+    &items[rng.index(items.len())]
 }
 
-fn odd_value(random: &mut Stream) -> Value {
+fn edge_case_value(rng: &mut Stream) -> Value {
     let numbers =
         [0, -1, 1, 2, 65_536, i64::from(i32::MAX), i64::from(i32::MIN), i64::MAX, i64::MIN];
     let texts = [
@@ -178,11 +178,11 @@ fn odd_value(random: &mut Stream) -> Value {
         "0001-01-01T00:00:00Z",
         "../..",
     ];
-    match random.index(8) {
-        0..=2 => (*pick(random, &numbers)).into(),
-        3..=5 => (*pick(random, &texts)).into(),
+    match rng.index(8) {
+        0..=2 => (*pick(rng, &numbers)).into(),
+        3..=5 => (*pick(rng, &texts)).into(),
         _ => pick(
-            random,
+            rng,
             &[
                 json!(null),
                 json!([]),
@@ -198,23 +198,27 @@ fn odd_value(random: &mut Stream) -> Value {
 }
 
 /// Replaces one value, most often a leaf.
-fn mutate(random: &mut Stream, value: &mut Value) {
+fn mutate(rng: &mut Stream, value: &mut Value) {
     let children: Vec<&mut Value> = match value {
         Value::Object(fields) => fields.values_mut().collect(),
         Value::Array(items) => items.iter_mut().collect(),
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => Vec::new(),
     };
-    if children.is_empty() || random.index(16) == 0 {
-        return *value = odd_value(random);
+    if children.is_empty() || rng.index(16) == 0 {
+        return *value = edge_case_value(rng);
     }
-    let place = random.index(children.len());
-    children.into_iter().skip(place).take(1).for_each(|child| mutate(random, child));
+    let index = rng.index(children.len());
+    children.into_iter().skip(index).take(1).for_each(|child| mutate(rng, child));
 }
 
-fn request(random: &mut Stream, session: &mut Session, corpus: &[(&str, Value)]) -> Request {
-    let (collection, valid) = pick(random, corpus);
+fn random_request(
+    rng: &mut Stream,
+    session: &mut RestSession,
+    corpus: &[(&str, Value)],
+) -> Request {
+    let (collection, valid) = pick(rng, corpus);
     let method = *pick(
-        random,
+        rng,
         &["GET", "POST", "POST", "PUT", "PUT", "PATCH", "PATCH", "PATCH", "DELETE", "HEAD"],
     );
     let named = format!("{collection}/{}", valid["metadata"]["name"].as_str().unwrap_or_default());
@@ -225,31 +229,31 @@ fn request(random: &mut Stream, session: &mut Session, corpus: &[(&str, Value)])
     {
         json = body(&stored);
     }
-    for _ in 0..random.index(3) {
-        let part = *pick(random, &["/spec", "/spec", "/spec", "/status", "/metadata", ""]);
-        json.pointer_mut(part).into_iter().for_each(|part| mutate(random, part));
+    for _ in 0..rng.index(3) {
+        let part = *pick(rng, &["/spec", "/spec", "/spec", "/status", "/metadata", ""]);
+        json.pointer_mut(part).into_iter().for_each(|part| mutate(rng, part));
     }
-    let mut target = match (method, random.index(8)) {
-        (_, 0 | 1) => format!("{named}/{}", pick(random, &SUBRESOURCES)),
+    let mut target = match (method, rng.index(8)) {
+        (_, 0 | 1) => format!("{named}/{}", pick(rng, &SUBRESOURCES)),
         ("POST", _) | ("GET", 2..=5) => (*collection).to_owned(),
         _ => named,
     };
     target += "?fieldManager=test";
-    (0..random.index(3)).for_each(|_| target += &format!("&{}", pick(random, &QUERIES)));
-    let content_type = if method == "PATCH" { pick(random, &PATCHES) } else { JSON };
+    (0..rng.index(3)).for_each(|_| target += &format!("&{}", pick(rng, &QUERIES)));
+    let content_type = if method == "PATCH" { pick(rng, &PATCHES) } else { JSON };
     if content_type == PATCHES[3] {
         let paths = ["", "/spec", "/spec/x/-", "/metadata/name", "/metadata", "/status"];
-        let operation = pick(random, &["add", "copy", "move", "remove", "replace", "test"]);
-        json = json!([{"op": operation, "path": pick(random, &paths), "from": pick(random, &paths), "value": odd_value(random)}]);
+        let operation = pick(rng, &["add", "copy", "move", "remove", "replace", "test"]);
+        json = json!([{"op": operation, "path": pick(rng, &paths), "from": pick(rng, &paths), "value": edge_case_value(rng)}]);
     }
     let mut request = Request::new(method, target).with_body(content_type, &json);
-    match random.index(24) {
-        0 => request.body.truncate(random.index(request.body.len())),
-        1 => request.target.truncate(random.index(request.target.len())),
+    match rng.index(24) {
+        0 => request.body.truncate(rng.index(request.body.len())),
+        1 => request.target.truncate(rng.index(request.target.len())),
         2 => request.content_type = "application/vnd.kubernetes.protobuf".into(),
         3 => {
             request.caller.impersonate_user =
-                (*pick(random, &["system:node:n1", "system:kube-scheduler", "/"])).into()
+                (*pick(rng, &["system:node:n1", "system:kube-scheduler", "/"])).into()
         }
         4 => request.caller.credential = Credential::Anonymous,
         5..=9 => request.accept = "application/json;as=Table;v=v1;g=meta.k8s.io".into(),
@@ -261,7 +265,7 @@ fn request(random: &mut Stream, session: &mut Session, corpus: &[(&str, Value)])
 #[test]
 fn mutated_requests_never_panic() {
     let number = |name: &str, default: u64| {
-        std::env::var(name).map_or(default, |it| it.parse().expect(name))
+        std::env::var(name).map_or(default, |value| value.parse().expect(name))
     };
     let (count, first_seed, corpus) = (
         number("PROVA_REQUESTS", 3_000),
@@ -271,13 +275,13 @@ fn mutated_requests_never_panic() {
     let (mut accepted, mut refused) = (0, 0);
     for seed in first_seed..first_seed + count.div_ceil(BATCH) {
         eprintln!("PROVA_SEED={seed}");
-        let mut random = Stream::new(seed, Slot(0), Purpose::named("requests"));
-        let mut session = Session::of(EMPTY);
+        let mut rng = Stream::new(seed, Slot(0), Purpose::named("requests"));
+        let mut session = RestSession::new(EMPTY);
         for (collection, object) in &corpus {
             assert_eq!(session.send("POST", collection, object).0, 201, "{collection}");
         }
         for sent in 0..BATCH {
-            let request = request(&mut random, &mut session, &corpus);
+            let request = random_request(&mut rng, &mut session, &corpus);
             if let Some(ClientOutput::Response(response)) = session.output(request.clone()) {
                 let is_error = response.status >= 400;
                 // A path outside every API group gets a line of text, as from a real server.
@@ -285,9 +289,9 @@ fn mutated_requests_never_panic() {
                 assert!(!is_error || is_status(), "{request:?}");
                 *(if is_error { &mut refused } else { &mut accepted }) += 1;
             }
-            session.hang_up();
+            session.cancel_last_request();
             if sent % 25 == 0 {
-                session.play(4);
+                session.advance(4);
             }
         }
     }

@@ -18,13 +18,13 @@ pub(crate) const DEPLOYMENTS: &str = "/apis/apps/v1/namespaces/default/deploymen
 pub(crate) const MERGE: &str = "application/merge-patch+json";
 pub(crate) const APPLY: &str = "application/apply-patch+yaml";
 
-pub(crate) struct Session {
+pub(crate) struct RestSession {
     pub(crate) timeline: Timeline,
     pub(crate) clients: Clients,
     scenario: String,
-    /// What has arrived for other requests than the last.
-    pub(crate) others: Vec<(u64, ClientOutput)>,
-    last: u64,
+    /// Outputs that have arrived for earlier requests.
+    pub(crate) unread: Vec<(u64, ClientOutput)>,
+    last_id: u64,
 }
 
 pub(crate) fn plan(scenario: &str) -> Arc<Plan> {
@@ -48,28 +48,28 @@ pub(crate) fn body(response: &Response) -> Value {
     serde_json::from_slice(&response.body).expect("a JSON body")
 }
 
-impl Session {
-    /// The scenario, paused at 30 s.
-    pub(crate) fn of(scenario: &str) -> Session {
+impl RestSession {
+    /// Starts the scenario and pauses it at 30 s.
+    pub(crate) fn new(scenario: &str) -> RestSession {
         let mut timeline = Timeline::new(plan(scenario), RunOptions::default()).expect("a cluster");
         timeline.seek(SimTime::from_secs(30));
         let (clients, scenario) = (Clients::default(), scenario.to_owned());
-        Session { timeline, clients, scenario, others: Vec::new(), last: 0 }
+        RestSession { timeline, clients, scenario, unread: Vec::new(), last_id: 0 }
     }
 
     /// The first output for a request; none when it hangs.
     pub(crate) fn output(&mut self, request: Request) -> Option<ClientOutput> {
-        self.last += 1;
-        self.clients.accept(self.last, request);
-        self.others.extend(self.clients.poll(&mut self.timeline, true));
-        let place = self.others.iter().position(|(id, _)| *id == self.last)?;
-        Some(self.others.remove(place).1)
+        self.last_id += 1;
+        self.clients.accept(self.last_id, request);
+        self.unread.extend(self.clients.poll(&mut self.timeline, true));
+        let index = self.unread.iter().position(|(id, _)| *id == self.last_id)?;
+        Some(self.unread.remove(index).1)
     }
 
-    /// Forgets the last request, and all output that nobody has read.
-    pub(crate) fn hang_up(&mut self) {
-        self.clients.cancel(self.last);
-        self.others.clear();
+    /// Also discards all unread output.
+    pub(crate) fn cancel_last_request(&mut self) {
+        self.clients.cancel(self.last_id);
+        self.unread.clear();
     }
 
     pub(crate) fn response(&mut self, request: Request) -> Response {
@@ -88,9 +88,9 @@ impl Session {
         &mut self,
         method: &str,
         target: &str,
-        sent: (&str, &Value),
+        content: (&str, &Value),
     ) -> (u16, Value) {
-        let response = self.response(Request::new(method, target).with_body(sent.0, sent.1));
+        let response = self.response(Request::new(method, target).with_body(content.0, content.1));
         (response.status, body(&response))
     }
 
@@ -99,21 +99,21 @@ impl Session {
         (response.status, body(&response))
     }
 
-    pub(crate) fn play(&mut self, seconds: u64) {
+    pub(crate) fn advance(&mut self, seconds: u64) {
         self.timeline.seek(self.timeline.run().now() + Span::secs(seconds));
     }
 
-    /// The exit code of a command line, and all that it printed. The clock plays while it waits.
+    /// Runs a kubectl command, advancing the clock while it waits. Returns the exit code and output.
     pub(crate) fn kubectl(&mut self, line: &str) -> (i32, String) {
-        let words = prova_kubectl::split(line).expect("a command line");
-        let mut command = KubectlSession::new(&words).expect("a command");
+        let args = prova_kubectl::split(line).expect("a command line");
+        let mut command = KubectlSession::new(&args).expect("a command");
         loop {
             match command.poll(&mut self.timeline) {
                 KubectlProgress::Exited(code) => {
                     let (stdout, stderr) = command.take_output();
                     return (code, stdout + &stderr);
                 }
-                KubectlProgress::Waits if !self.timeline.run().is_over() => self.play(1),
+                KubectlProgress::Waits if !self.timeline.run().is_over() => self.advance(1),
                 other @ (KubectlProgress::Waits
                 | KubectlProgress::NeedsManifests(_)
                 | KubectlProgress::NeedsFile(_)

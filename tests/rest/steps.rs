@@ -1,4 +1,4 @@
-//! The `kubectl` step beside the other steps: the same effects, and the same verdicts.
+//! Tests that `kubectl` steps have the same effects and verdicts as the equivalent native steps.
 
 use prova::api::{Kind, ObjectKey};
 use prova::lab::{Run, RunOptions, Verdict, VerdictCause, VerdictStatus};
@@ -23,8 +23,8 @@ metadata: {name: web}
 spec: {minAvailable: 2, selector: {matchLabels: {app: web}}}
 "#;
 
-/// Plays one step every three seconds from second 20 on.
-fn play(steps: &[String], expect: &str) -> (Run, Verdict) {
+/// Runs one step every 3 s, starting at 20 s.
+fn run_steps(steps: &[String], expect: &str) -> (Run, Verdict) {
     let timed = |(number, step)| format!("(at: \"{}s\", do: {step}),", 20 + 3 * number);
     let steps: String = steps.iter().enumerate().map(timed).collect();
     let text = format!(
@@ -46,7 +46,7 @@ fn spec(run: &Run, kind: Kind, (namespace, name): (&str, &str)) -> Value {
 }
 
 #[test]
-fn a_step_and_its_kubectl_line_leave_the_same_objects() {
+fn step_and_equivalent_kubectl_command_produce_the_same_objects() {
     let pairs = [
         (r#"scale("deployment/web", 3)"#, "scale deployment web --replicas=3"),
         (r#"set_image("deployment/web", "nginx:2")"#, "set image deployment/web main=nginx:2"),
@@ -57,8 +57,8 @@ fn a_step_and_its_kubectl_line_leave_the_same_objects() {
         (r#"taint("n1", "gpu", effect: NoSchedule)"#, "taint node n1 gpu:NoSchedule"),
         (r#"cordon("n1")"#, "cordon n1"),
     ];
-    let (by_step, _) = play(&pairs.map(|(step, _)| step.to_owned()), "");
-    let (by_line, _) = play(&pairs.map(|(_, line)| kubectl(line)), "");
+    let (by_step, _) = run_steps(&pairs.map(|(step, _)| step.to_owned()), "");
+    let (by_line, _) = run_steps(&pairs.map(|(_, line)| kubectl(line)), "");
     let web = spec(&by_step, Kind::Deployment, ("default", "web"));
     assert_eq!(web["template"]["spec"]["containers"][0]["image"], "nginx:2");
     assert_eq!((&web["replicas"], &web["paused"]), (&3.into(), &true.into()));
@@ -71,31 +71,33 @@ fn a_step_and_its_kubectl_line_leave_the_same_objects() {
 }
 
 #[test]
-fn a_drain_that_a_budget_blocks_fails_the_run_however_it_is_written() {
+fn drain_blocked_by_a_pdb_fails_as_a_step_and_through_kubectl() {
     let cordon = r#"cordon("n2")"#.to_owned();
     for drain in [r#"drain("n1")"#.to_owned(), kubectl("drain --ignore-daemonsets node/n1")] {
-        let (_, verdict) = play(&[cordon.clone(), drain.clone()], "");
-        let is_drain =
-            |cause: &VerdictCause| matches!(cause, VerdictCause::Drain(it) if it.node == "n1");
+        let (_, verdict) = run_steps(&[cordon.clone(), drain.clone()], "");
+        let is_drain = |cause: &VerdictCause| matches!(cause, VerdictCause::Drain(blocked) if blocked.node == "n1");
         assert_eq!(verdict.status, VerdictStatus::Failed, "{drain}");
-        assert!(verdict.reasons.iter().any(|it| is_drain(&it.cause)), "{drain}: {verdict:?}");
+        assert!(
+            verdict.reasons.iter().any(|reason| is_drain(&reason.cause)),
+            "{drain}: {verdict:?}"
+        );
     }
 }
 
 #[test]
-fn an_expectation_about_an_object_that_a_step_only_mentions_is_inconclusive() {
+fn expectation_on_an_object_that_never_existed_is_inconclusive() {
     let steps = [kubectl("create deployment api --image=nginx"), kubectl("delete deployment api")];
-    let (_, verdict) = play(&steps, r#"never(that: ready("deployment/nginx", 1))"#);
+    let (_, verdict) = run_steps(&steps, r#"never(that: ready("deployment/nginx", 1))"#);
     let missing = VerdictCause::NeverExisted(Kind::Deployment, ObjectKey::new("default", "nginx"));
     assert_eq!(verdict.status, VerdictStatus::Inconclusive);
-    assert!(verdict.reasons.iter().any(|it| it.cause == missing), "{verdict:?}");
-    let (_, verdict) = play(&steps, r#"never(that: ready("deployment/api", 2))"#);
+    assert!(verdict.reasons.iter().any(|reason| reason.cause == missing), "{verdict:?}");
+    let (_, verdict) = run_steps(&steps, r#"never(that: ready("deployment/api", 2))"#);
     assert_eq!(verdict.status, VerdictStatus::Passed, "it existed for a while: {verdict:?}");
 }
 
 #[test]
-fn an_object_whose_creation_was_refused_may_be_expected_not_to_exist() {
+fn never_exists_passes_when_creation_is_rejected() {
     let steps = [kubectl("create configmap settings --as=nobody")];
-    let (_, verdict) = play(&steps, r#"never(that: exists("configmap/settings"))"#);
+    let (_, verdict) = run_steps(&steps, r#"never(that: exists("configmap/settings"))"#);
     assert_eq!(verdict.status, VerdictStatus::Passed, "{verdict:?}");
 }

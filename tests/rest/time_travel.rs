@@ -5,7 +5,7 @@ use prova::lab::{ClientOutput, Run, RunOptions, VerdictStatus};
 use prova_protocol::message::{JSON, Request};
 use serde_json::json;
 
-use crate::session::{CONFIG_MAPS, EMPTY, MERGE, Session, config_map, plan};
+use crate::session::{CONFIG_MAPS, EMPTY, MERGE, RestSession, config_map, plan};
 
 fn with_steps(steps: &str) -> String {
     EMPTY.replace("steps: []", steps)
@@ -13,43 +13,43 @@ fn with_steps(steps: &str) -> String {
 
 #[test]
 fn a_write_while_paused_advances_the_clock_only_until_it_is_answered() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     let before = session.timeline.run().now();
     session.get("/api/v1/pods");
     assert_eq!(session.timeline.run().now(), before);
     assert_eq!(session.send("POST", CONFIG_MAPS, &config_map("a", &json!({}))).0, 201);
-    let took = session.timeline.run().now().since(before);
-    assert!(Span::ZERO < took && took < Span::millis(100), "{took:?}");
+    let elapsed = session.timeline.run().now().since(before);
+    assert!(Span::ZERO < elapsed && elapsed < Span::millis(100), "{elapsed:?}");
 }
 
 #[test]
-fn a_write_in_the_past_starts_a_branch_and_loses_nothing() {
-    let mut session = Session::of(EMPTY);
+fn write_after_a_rewind_branches_and_keeps_the_old_timeline() {
+    let mut session = RestSession::new(EMPTY);
     session.send("POST", CONFIG_MAPS, &config_map("first", &json!({})));
-    session.play(20);
+    session.advance(20);
     session.send("POST", CONFIG_MAPS, &config_map("left", &json!({})));
     session.timeline.seek(SimTime::from_secs(40));
     assert_eq!(session.get(&format!("{CONFIG_MAPS}/left")).0, 404);
     session.send("POST", CONFIG_MAPS, &config_map("new", &json!({})));
-    session.play(30);
-    let codes = |session: &mut Session| {
+    session.advance(30);
+    let codes = |session: &mut RestSession| {
         ["first", "left", "new"].map(|name| session.get(&format!("{CONFIG_MAPS}/{name}")).0)
     };
     assert_eq!(codes(&mut session), [200, 404, 200]);
     session.assert_replays();
     let [left] = session.clients.take_branches().try_into().expect("one branch");
     session.timeline = left;
-    session.play(30);
+    session.advance(30);
     assert_eq!(codes(&mut session), [200, 200, 404]);
     session.assert_replays();
 }
 
 #[test]
 fn after_a_rewind_a_watch_ends_with_410() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     let head = session.output(Request::new("GET", format!("{CONFIG_MAPS}?watch=true")));
     assert!(matches!(head, Some(ClientOutput::Head(_))), "{head:?}");
-    session.others.clear();
+    session.unread.clear();
     session.timeline.seek(SimTime::from_secs(20));
     let outputs = session.clients.poll(&mut session.timeline, true);
     let [(_, ClientOutput::Data(event)), (_, ClientOutput::End)] = &outputs[..] else {
@@ -60,7 +60,7 @@ fn after_a_rewind_a_watch_ends_with_410() {
 }
 
 #[test]
-fn a_refused_request_does_not_fail_a_saved_session_but_a_refused_command_does() {
+fn rejected_kubectl_step_fails_the_run_but_rejected_request_does_not() {
     let status = |step: &str| {
         let scenario =
             with_steps(&format!(r#"steps: [(at: "20s", do: {step})]"#)).replace("30m", "1m");
@@ -72,14 +72,15 @@ fn a_refused_request_does_not_fail_a_saved_session_but_a_refused_command_does() 
 
 #[test]
 fn a_dead_api_server_refuses_a_write() {
-    let mut session = Session::of(&with_steps(r#"steps: [(at: "20s", do: crash(apiserver(1)))]"#));
+    let mut session =
+        RestSession::new(&with_steps(r#"steps: [(at: "20s", do: crash(apiserver(1)))]"#));
     let create = Request::new("POST", CONFIG_MAPS).with_body(JSON, &config_map("a", &json!({})));
     assert_eq!(session.output(create), Some(ClientOutput::Refused));
 }
 
 #[test]
-fn a_text_of_any_characters_survives_the_saved_session() {
-    let mut session = Session::of(EMPTY);
+fn special_characters_survive_session_replay() {
+    let mut session = RestSession::new(EMPTY);
     let text = "ğ \"# \\ \n\t\u{0}\u{a0}\u{200b}\u{feff}\u{2028} “x” 🙂 )] // */ r#\"";
     session.send("POST", CONFIG_MAPS, &config_map("a", &json!({"k": text})));
     session.send_as("PATCH", &format!("{CONFIG_MAPS}/a"), (MERGE, &json!({"data": {"l": "ğ\\"}})));
@@ -88,8 +89,8 @@ fn a_text_of_any_characters_survives_the_saved_session() {
 }
 
 #[test]
-fn the_commands_of_a_prompt_replay() {
-    let mut session = Session::of(EMPTY);
+fn interactive_kubectl_commands_replay() {
+    let mut session = RestSession::new(EMPTY);
     for line in [
         "create deployment web --image=nginx --replicas=3",
         "rollout status deployment/web",
@@ -106,7 +107,7 @@ fn the_commands_of_a_prompt_replay() {
 }
 
 #[test]
-fn kubectl_steps_act_on_the_cluster_and_their_output_can_be_expected() {
+fn kubectl_steps_change_the_cluster_and_support_output_expectations() {
     let scenario = |replicas: u32| {
         with_steps(&format!(
             r##"steps: [

@@ -4,7 +4,7 @@ use prova_protocol::message::{Caller, Credential, JSON, Request};
 use serde_json::{Value, json};
 
 use crate::session::{
-    APPLY, CONFIG_MAPS, DEPLOYMENTS, EMPTY, MERGE, Session, body, config_map, deployment,
+    APPLY, CONFIG_MAPS, DEPLOYMENTS, EMPTY, MERGE, RestSession, body, config_map, deployment,
 };
 
 fn managers(object: &Value) -> Vec<&str> {
@@ -14,12 +14,12 @@ fn managers(object: &Value) -> Vec<&str> {
 
 #[test]
 fn a_created_deployment_gets_its_pods() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     let target = format!("{DEPLOYMENTS}?fieldManager=test");
     let (code, created) = session.send("POST", &target, &deployment("web", 2));
     assert_eq!((code, managers(&created)), (201, vec!["test"]));
     assert_eq!(created["spec"]["revisionHistoryLimit"], 10);
-    session.play(30);
+    session.advance(30);
     let (_, found) = session.get(&format!("{DEPLOYMENTS}/web"));
     assert_eq!((&found["status"]["readyReplicas"], managers(&found)), (&json!(2), vec!["test"]));
     let (code, again) = session.send("POST", &target, &deployment("web", 2));
@@ -28,8 +28,8 @@ fn a_created_deployment_gets_its_pods() {
 }
 
 #[test]
-fn each_patch_type_changes_what_it_names() {
-    let mut session = Session::of(EMPTY);
+fn strategic_merge_and_json_patches_apply_correctly() {
+    let mut session = RestSession::new(EMPTY);
     session.send("POST", DEPLOYMENTS, &deployment("web", 1));
     let target = format!("{DEPLOYMENTS}/web");
     let env = json!({"spec": {"template": {"spec": {"containers": [{"name": "main", "env": [{"name": "A"}]}]}}}});
@@ -57,9 +57,9 @@ fn each_patch_type_changes_what_it_names() {
 
 #[test]
 fn a_write_that_changes_nothing_keeps_the_resource_version() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     session.send("POST", DEPLOYMENTS, &deployment("web", 1));
-    session.play(30);
+    session.advance(30);
     for target in [&format!("{DEPLOYMENTS}/web"), "/api/v1/nodes/n1", "/api/v1/namespaces/default"]
     {
         let (_, before) = session.get(target);
@@ -70,7 +70,7 @@ fn a_write_that_changes_nothing_keeps_the_resource_version() {
 
 #[test]
 fn a_stale_update_is_a_conflict() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     let (_, mut first) = session.send("POST", CONFIG_MAPS, &config_map("a", &json!({"k": "1"})));
     let target = format!("{CONFIG_MAPS}/a");
     session.send_as("PATCH", &target, (MERGE, &json!({"data": {"k": "2"}})));
@@ -84,7 +84,7 @@ fn a_stale_update_is_a_conflict() {
 
 #[test]
 fn server_side_apply_conflicts_with_the_owner_of_the_scale() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     let apply = format!("{DEPLOYMENTS}/web?fieldManager=helm");
     assert_eq!(session.send_as("PATCH", &apply, (APPLY, &deployment("web", 1))).0, 201);
     let scale = format!("{DEPLOYMENTS}/web/scale?fieldManager=me");
@@ -103,7 +103,7 @@ fn server_side_apply_conflicts_with_the_owner_of_the_scale() {
 
 #[test]
 fn a_dry_run_is_validated_and_stores_nothing() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     let (dry, object) = (format!("{CONFIG_MAPS}?dryRun=All"), config_map("a", &json!({})));
     assert_eq!(session.send("POST", &dry, &object).0, 201);
     assert_eq!(session.get(&format!("{CONFIG_MAPS}/a")).0, 404);
@@ -119,7 +119,7 @@ fn a_dry_run_is_validated_and_stores_nothing() {
 
 #[test]
 fn an_unknown_field_is_a_warning_or_under_strict_validation_an_error() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     let mut object = config_map("a", &json!({}));
     object["colour"] = "red".into();
     let (code, refused) =
@@ -135,7 +135,7 @@ fn an_unknown_field_is_a_warning_or_under_strict_validation_an_error() {
 
 #[test]
 fn deleting_a_collection_deletes_what_the_selector_matches() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     for (name, tier) in [("a", "x"), ("b", "y"), ("c", "x")] {
         let mut object = config_map(name, &json!({}));
         object["metadata"]["labels"] = json!({"tier": tier});
@@ -151,17 +151,17 @@ fn deleting_a_collection_deletes_what_the_selector_matches() {
 
 #[test]
 fn an_orphaning_deletion_leaves_the_replica_set() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     for (name, policy, left) in [("a", "Orphan", 1), ("b", "Foreground", 0), ("c", "Background", 0)]
     {
         session.send("POST", DEPLOYMENTS, &deployment(name, 1));
-        session.play(10);
+        session.advance(10);
         session.send(
             "DELETE",
             &format!("{DEPLOYMENTS}/{name}"),
             &json!({"propagationPolicy": policy}),
         );
-        session.play(60);
+        session.advance(60);
         let (_, sets) =
             session.get(&format!("/apis/apps/v1/replicasets?labelSelector=app%3D{name}"));
         assert_eq!(sets["items"].as_array().map(Vec::len), Some(left), "{policy}");
@@ -171,7 +171,7 @@ fn an_orphaning_deletion_leaves_the_replica_set() {
 
 #[test]
 fn a_write_carries_the_identity_of_its_caller() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     let account = "/api/v1/namespaces/default/serviceaccounts/default/token";
     let (_, issued) = session.send("POST", account, &json!({"spec": {}}));
     let token = issued["status"]["token"].as_str().expect("a token").to_owned();
@@ -186,14 +186,14 @@ fn a_write_carries_the_identity_of_its_caller() {
         "{message}"
     );
     session.kubectl("create rolebinding edit --clusterrole=edit --serviceaccount=default:default");
-    session.play(1);
+    session.advance(1);
     assert_eq!(session.response(create(Credential::Token(token))).status, 201);
     session.assert_replays();
 }
 
 #[test]
 fn a_write_without_credentials_changes_nothing() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     let before = (session.timeline.run().sim().digest(), session.timeline.cursor());
     for (credential, code) in [(Credential::Anonymous, 403), (Credential::Token("x.y".into()), 401)]
     {
@@ -212,8 +212,8 @@ fn a_write_without_credentials_changes_nothing() {
 }
 
 #[test]
-fn scaling_records_no_manager_while_nobody_owns_the_replicas() {
-    let mut session = Session::of(EMPTY);
+fn scaling_records_no_manager_when_replicas_is_unowned() {
+    let mut session = RestSession::new(EMPTY);
     let apply = format!("{DEPLOYMENTS}/web?fieldManager=helm");
     let mut unscaled = deployment("web", 1);
     unscaled["spec"].as_object_mut().expect("a spec").remove("replicas");
@@ -227,7 +227,7 @@ fn scaling_records_no_manager_while_nobody_owns_the_replicas() {
 
 #[test]
 fn an_unsupported_enum_value_is_invalid_and_names_its_field() {
-    let mut session = Session::of(EMPTY);
+    let mut session = RestSession::new(EMPTY);
     session.send("POST", DEPLOYMENTS, &deployment("web", 1));
     let patch = json!({"spec": {"template": {"spec": {"restartPolicy": "Sometimes"}}}});
     let (code, status) = session.send_as("PATCH", &format!("{DEPLOYMENTS}/web"), (MERGE, &patch));

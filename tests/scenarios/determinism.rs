@@ -1,9 +1,9 @@
-//! Same seed, same run: twice in a process, in two threads, from a clone half-way, with observers
-//! and without, and against the digests pinned in `tests/digests.txt` (which the release build is
-//! held against in `.ci/release`).
+//! Tests that a seed always gives the same run: twice in a process, in two threads, from a mid-run clone,
+//! with and without observers, and against the digests pinned in `tests/digests.txt` (which `.ci/release`
+//! also checks for the release build).
 //!
-//! `PROVA_REWRITE=1 cargo test --test scenarios determinism` writes the pinned digests anew; whoever does so
-//! says in the commit why runs have changed.
+//! `PROVA_REWRITE=1 cargo test --test scenarios determinism` regenerates the pinned digests. Explain in the
+//! commit message why the runs changed.
 
 #![expect(clippy::disallowed_methods, reason = "threads and the environment are the subject")]
 
@@ -18,36 +18,35 @@ use prova::kernel::SimTime;
 use prova::lab::{Run, RunOptions};
 use prova::scenario::Plan;
 
-fn begin(plan: &Arc<Plan>, options: RunOptions) -> Run {
+fn start_run(plan: &Arc<Plan>, options: RunOptions) -> Run {
     Run::new(plan.clone(), options).expect("a checked plan is built")
 }
 
 fn digest(plan: &Arc<Plan>, options: RunOptions) -> String {
-    begin(plan, options).finish().digest.to_string()
+    start_run(plan, options).finish().digest.to_string()
 }
 
-/// Another seed has drawn other network delays by then.
+/// By this time, different seeds have produced different network delays.
 const EARLY: SimTime = SimTime::from_secs(10);
 
 /// The digests of a run and of a clone that was taken half-way, and finished after it.
-fn with_a_clone(plan: &Arc<Plan>) -> [String; 2] {
-    let mut run = begin(plan, RunOptions::default());
+fn digests_with_clone(plan: &Arc<Plan>) -> [String; 2] {
+    let mut run = start_run(plan, RunOptions::default());
     run.play_until(SimTime::from_nanos(plan.until.as_nanos() / 2));
     let clone = run.clone();
     [run, clone].map(|mut run| run.finish().digest.to_string())
 }
 
 fn early_digest(plan: &Arc<Plan>, seed: u64) -> String {
-    let mut run = begin(plan, RunOptions { seed: Some(seed), observe: false });
+    let mut run = start_run(plan, RunOptions { seed: Some(seed), observe: false });
     run.play_until(EARLY);
     run.sim().digest().to_string()
 }
 
-/// The later chapters of a story: more machines, played by the same actors as the first one. Once is
-/// enough for them.
-const LATER: [&str; 4] = ["-campaign", "-six", "-twenty", "-two"];
+/// Larger variants of other scenarios. They use the same actors, so one run is enough.
+const RUN_ONCE_SUFFIXES: [&str; 4] = ["-campaign", "-six", "-twenty", "-two"];
 
-/// The scenarios of Raft alone, which are no part of the course's list.
+/// The Raft-only scenarios, which the course does not list.
 const RAFT: [&str; 4] = [
     "raft/leader-removes-itself",
     "raft/randomized-timeouts",
@@ -55,34 +54,35 @@ const RAFT: [&str; 4] = [
     "raft/wan-two-failed",
 ];
 
-/// Plays a scenario in every manner; the digest that all of them have.
-fn digest_of_all(name: &str) -> String {
+/// Runs a scenario in every mode, asserts that the digests agree, and returns the digest.
+fn verified_digest(name: &str) -> String {
     let plan = common::plan(name);
-    if LATER.iter().any(|ending| name.ends_with(ending)) {
+    if RUN_ONCE_SUFFIXES.iter().any(|ending| name.ends_with(ending)) {
         return digest(&plan, RunOptions::default());
     }
-    let (shared, unseen) = (plan.clone(), RunOptions { observe: false, ..RunOptions::default() });
-    let thread = std::thread::spawn(move || digest(&shared, unseen));
-    let [first, cloned] = with_a_clone(&plan);
+    let (shared, unobserved) =
+        (plan.clone(), RunOptions { observe: false, ..RunOptions::default() });
+    let thread = std::thread::spawn(move || digest(&shared, unobserved));
+    let [first, cloned] = digests_with_clone(&plan);
     assert_eq!(cloned, first, "{name}: from a clone half-way");
     let again = thread.join().expect("a run does not panic");
     assert_eq!(again, first, "{name}: at the same time in another thread, without observers");
-    let [own, other] = [plan.seed, plan.seed + 1].map(|seed| early_digest(&plan, seed));
-    assert_ne!(own, other, "{name}: another seed is another run");
+    let [original, other] = [plan.seed, plan.seed + 1].map(|seed| early_digest(&plan, seed));
+    assert_ne!(original, other, "{name}: another seed is another run");
     first
 }
 
 #[test]
-fn every_scenario_is_the_same_run_every_time() {
+fn every_scenario_is_deterministic() {
     let mut names = common::scenario_names();
     names.extend(RAFT.map(String::from));
-    let digests = side_by_side::each(&names, |name| digest_of_all(name));
-    let found = names.into_iter().zip(digests).collect();
-    compare_with_the_pinned(&found);
+    let digests = side_by_side::parallel_map(&names, |name| verified_digest(name));
+    let actual = names.into_iter().zip(digests).collect();
+    assert_matches_pinned(&actual);
 }
 
-fn compare_with_the_pinned(found: &BTreeMap<String, String>) {
-    let text: String = found.iter().map(|(name, digest)| format!("{name} {digest}\n")).collect();
+fn assert_matches_pinned(actual: &BTreeMap<String, String>) {
+    let text: String = actual.iter().map(|(name, digest)| format!("{name} {digest}\n")).collect();
     compare_with_file("tests/digests.txt", &text);
     // A package can embed only files inside its folder.
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -103,7 +103,7 @@ fn compare_with_file(path: &str, text: &str) {
 #[test]
 fn an_intervention_is_part_of_the_digest() {
     let plan = common::plan("first-pod");
-    let mut run = begin(&plan, RunOptions::default());
+    let mut run = start_run(&plan, RunOptions::default());
     let mut other = run.clone();
     other.disturb();
     assert_ne!(run.finish().digest, other.finish().digest);

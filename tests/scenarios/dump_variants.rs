@@ -1,4 +1,5 @@
-//! Healthy dumps in the forms that real clusters and tools give them: left alone, each stays as it is.
+//! Tests that healthy dumps, in the variants that real clusters and tools produce, stay unchanged without
+//! faults.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,7 +10,7 @@ use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 use serde_json::{Value, json};
 
-const THEN: &str = "2026-03-20T09:00:00Z";
+const CREATED_AT: &str = "2026-03-20T09:00:00Z";
 
 fn uid(name: &str) -> String {
     let number =
@@ -18,15 +19,18 @@ fn uid(name: &str) -> String {
 }
 
 fn object((version, kind): (&str, &str), name: &str, spec: &Value, status: &Value) -> Value {
-    let mut metadata =
-        json!({"name": name, "uid": uid(name), "resourceVersion": "5", "creationTimestamp": THEN});
+    let mut metadata = json!({"name": name, "uid": uid(name), "resourceVersion": "5", "creationTimestamp": CREATED_AT});
     if kind != "Node" {
         metadata["namespace"] = "default".into();
     }
     json!({"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec, "status": status})
 }
 
-fn owned(mut object: Value, (version, kind, name): (&str, &str, &str), labels: &Value) -> Value {
+fn with_owner(
+    mut object: Value,
+    (version, kind, name): (&str, &str, &str),
+    labels: &Value,
+) -> Value {
     let owner = json!({"apiVersion": version, "kind": kind, "name": name, "uid": uid(name), "controller": true});
     object["metadata"]["ownerReferences"] = json!([owner]);
     object["metadata"]["labels"] = labels.clone();
@@ -49,11 +53,12 @@ fn pod(name: &str, number: usize) -> Value {
     let mut spec = pod_spec();
     spec["nodeName"] = "one".into();
     spec["tolerations"] = json!([{"key": "added-by-admission", "operator": "Exists"}]);
-    let running = |name| json!({"name": name, "ready": true, "started": true, "state": {"running": {"startedAt": THEN}}});
-    let ended = json!({"terminated": {"exitCode": 0, "startedAt": THEN, "finishedAt": THEN}});
+    let running = |name| json!({"name": name, "ready": true, "started": true, "state": {"running": {"startedAt": CREATED_AT}}});
+    let ended =
+        json!({"terminated": {"exitCode": 0, "startedAt": CREATED_AT, "finishedAt": CREATED_AT}});
     let status = json!({
         "phase": "Running", "podIP": format!("10.244.7.{}", number + 2),
-        "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": THEN}],
+        "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": CREATED_AT}],
         "initContainerStatuses": [{"name": "prepare", "ready": true, "state": ended}],
         "containerStatuses": [running("app"), running("agent")],
     });
@@ -61,12 +66,12 @@ fn pod(name: &str, number: usize) -> Value {
 }
 
 /// One node with a static pod and a Deployment of four pods.
-fn cluster() -> Vec<Value> {
+fn healthy_dump() -> Vec<Value> {
     let size = json!({"cpu": "4", "memory": "8Gi", "pods": "110"});
     let status = json!({"capacity": size, "allocatable": size, "nodeInfo": {"kubeletVersion": "v1.33.1"},
         "conditions": [{"type": "Ready", "status": "True", "lastHeartbeatTime": "2026-03-20T10:00:00Z"}]});
     let node = object(("v1", "Node"), "one", &json!({}), &status);
-    let mut mirror = owned(pod("relay-one", 9), ("v1", "Node", "one"), &json!({}));
+    let mut mirror = with_owner(pod("relay-one", 9), ("v1", "Node", "one"), &json!({}));
     mirror["metadata"]["annotations"] = json!({"kubernetes.io/config.mirror": "5a1"});
     let workload = |kind, name, labels: &Value| {
         let spec = json!({"replicas": 4, "selector": {"matchLabels": labels},
@@ -75,13 +80,13 @@ fn cluster() -> Vec<Value> {
         object(("apps/v1", kind), name, &spec, &status)
     };
     let labels = json!({"app": "web", "pod-template-hash": "7c9"});
-    let set = owned(
+    let set = with_owner(
         workload("ReplicaSet", "web-7c9", &labels),
         ("apps/v1", "Deployment", "web"),
         &labels,
     );
     let replica = |number| {
-        owned(
+        with_owner(
             pod(&format!("web-7c9-p{number}"), number),
             ("apps/v1", "ReplicaSet", "web-7c9"),
             &labels,
@@ -92,7 +97,7 @@ fn cluster() -> Vec<Value> {
     all
 }
 
-fn text(items: &[Value]) -> String {
+fn to_list_json(items: &[Value]) -> String {
     json!({"apiVersion": "v1", "kind": "List", "items": items}).to_string()
 }
 
@@ -105,42 +110,51 @@ fn plan(dump: &str, scenario: Option<&str>) -> Plan {
     loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics))
 }
 
-/// Plays a plan in which every expectation must hold.
-fn played(what: &str, plan: Plan) -> Run {
-    assert!(!plan.expect.is_empty() && plan.doubts.is_empty(), "{what}: {:?}", plan.doubts);
+/// Runs a plan and asserts that every expectation holds.
+fn run_and_assert(label: &str, plan: Plan) -> Run {
+    assert!(!plan.expect.is_empty() && plan.doubts.is_empty(), "{label}: {:?}", plan.doubts);
     let mut run = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built");
     let report = run.finish();
-    assert!(report.outcomes.iter().all(|own| !own.is_broken()), "{what}: {:?}", report.outcomes);
-    assert!(report.violations.is_empty(), "{what}: {:?}", report.violations);
+    assert!(
+        report.outcomes.iter().all(|outcome| !outcome.is_broken()),
+        "{label}: {:?}",
+        report.outcomes
+    );
+    assert!(report.violations.is_empty(), "{label}: {:?}", report.violations);
     run
 }
 
-fn expect(dump: &[Value], rest: &str) -> Run {
+fn run_scenario(dump: &[Value], rest: &str) -> Run {
     let scenario = format!("(title: \"t\", cluster: (from: \"dump.json\"), {rest})");
-    played(rest, plan(&text(dump), Some(&scenario)))
+    run_and_assert(rest, plan(&to_list_json(dump), Some(&scenario)))
 }
 
-/// The five pods of [`cluster`] are still there, ready and never restarted, and there are no others.
-fn assert_stays(what: &str, dump: &str) {
-    let run = played(what, plan(dump, None));
+/// The five pods of [`healthy_dump`] are still there, ready and never restarted, and there are no others.
+fn assert_pods_unchanged(label: &str, dump: &str) {
+    let run = run_and_assert(label, plan(dump, None));
     let stored = run.sim().world().stored(Kind::Pod);
     let state = |pod: &Arc<Pod>| {
-        let restarts: i32 = pod.status.container_statuses.iter().map(|own| own.restart_count).sum();
+        let restarts: i32 =
+            pod.status.container_statuses.iter().map(|status| status.restart_count).sum();
         (pod.metadata.name.to_string(), (pod.is_ready() && !pod.status.pod_ip.is_empty(), restarts))
     };
     let found: BTreeMap<_, _> = stored.iter().filter_map(Pod::of).map(state).collect();
     let names = ["relay-one", "web-7c9-p0", "web-7c9-p1", "web-7c9-p2", "web-7c9-p3"];
-    assert_eq!(found, BTreeMap::from(names.map(|name| (name.to_owned(), (true, 0)))), "{what}");
-    assert_eq!(run.seen().expect("it is observed").metrics.created.get(&Kind::Pod), None, "{what}");
-    assert_eq!(prova::lab::unhealthy_objects(&run).len(), 0, "{what}");
+    assert_eq!(found, BTreeMap::from(names.map(|name| (name.to_owned(), (true, 0)))), "{label}");
+    assert_eq!(
+        run.seen().expect("it is observed").metrics.created.get(&Kind::Pod),
+        None,
+        "{label}"
+    );
+    assert_eq!(prova::lab::unhealthy_objects(&run).len(), 0, "{label}");
 }
 
-fn strip(value: &mut Value, field: &str) {
+fn remove_field(value: &mut Value, field: &str) {
     if let Some(fields) = value.as_object_mut() {
         fields.remove(field);
-        fields.values_mut().for_each(|own| strip(own, field));
+        fields.values_mut().for_each(|child| remove_field(child, field));
     } else if let Some(items) = value.as_array_mut() {
-        items.iter_mut().for_each(|own| strip(own, field));
+        items.iter_mut().for_each(|child| remove_field(child, field));
     }
 }
 
@@ -149,64 +163,67 @@ fn an_absent_field_is_derived_from_the_others() {
     let fields = "started ready state startedAt containerStatuses initContainerStatuses conditions \
                   phase podIP capacity allocatable nodeInfo resourceVersion";
     for field in fields.split(' ') {
-        let mut dump = cluster();
-        dump.iter_mut().for_each(|object| strip(object, field));
-        assert_stays(field, &text(&dump));
+        let mut dump = healthy_dump();
+        dump.iter_mut().for_each(|object| remove_field(object, field));
+        assert_pods_unchanged(field, &to_list_json(&dump));
     }
 }
 
 #[test]
-fn a_time_means_the_same_with_any_offset() {
+fn timestamps_with_any_utc_offset_are_equivalent() {
     for time in ["09:00:00+00:00", "14:30:00+05:30", "01:00:00.123456-08:00"] {
-        assert_stays(time, &text(&cluster()).replace("09:00:00Z", time));
+        assert_pods_unchanged(time, &to_list_json(&healthy_dump()).replace("09:00:00Z", time));
     }
 }
 
 #[test]
-fn a_deployment_keeps_its_pods_without_its_replica_set_and_in_an_old_group() {
-    let mut dump = cluster();
+fn deployment_keeps_its_pods_without_a_replica_set_or_with_an_old_api_group() {
+    let mut dump = healthy_dump();
     dump.retain(|object| object["kind"] != "ReplicaSet");
-    assert_stays("no ReplicaSet", &text(&dump));
-    let mut dump = cluster();
+    assert_pods_unchanged("no ReplicaSet", &to_list_json(&dump));
+    let mut dump = healthy_dump();
     dump[2]["apiVersion"] = "extensions/v1beta1".into();
     dump[3]["apiVersion"] = "extensions/v1beta1".into();
-    assert_stays("extensions", &text(&dump));
+    assert_pods_unchanged("extensions", &to_list_json(&dump));
 }
 
 #[test]
-fn a_pod_that_was_leaving_is_not_expected_to_stay() {
-    let mut leaving = pod("leaving", 20);
-    leaving["metadata"]["deletionTimestamp"] = "2026-03-20T10:00:20Z".into();
-    leaving["metadata"]["deletionGracePeriodSeconds"] = 30.into();
-    assert_stays("terminating", &text(&[cluster(), vec![leaving]].concat()));
+fn terminating_pod_is_not_expected_to_stay() {
+    let mut terminating = pod("leaving", 20);
+    terminating["metadata"]["deletionTimestamp"] = "2026-03-20T10:00:20Z".into();
+    terminating["metadata"]["deletionGracePeriodSeconds"] = 30.into();
+    assert_pods_unchanged(
+        "terminating",
+        &to_list_json(&[healthy_dump(), vec![terminating]].concat()),
+    );
 }
 
 #[test]
-fn a_ready_container_is_believed_over_what_its_image_suggests() {
+fn ready_status_overrides_behavior_inferred_from_the_image() {
     // The heap exceeds the limit, and the node's memory too where there is no limit.
     for has_limits in [true, false] {
-        let mut dump = cluster();
+        let mut dump = healthy_dump();
         for pod in dump.iter_mut().filter(|object| object["kind"] == "Pod") {
             pod["spec"]["containers"][0]["command"] =
                 json!(["java", "-Xms4g", "-Xmx4g", "-jar", "a.jar"]);
             if !has_limits {
-                strip(pod, "limits");
+                remove_field(pod, "limits");
             }
         }
-        assert_stays(&format!("limits: {has_limits}"), &text(&dump));
+        assert_pods_unchanged(&format!("limits: {has_limits}"), &to_list_json(&dump));
     }
 }
 
 #[test]
 fn a_replica_of_a_ready_container_passes_the_same_probes() {
-    // nginx does not listen on 8080 unless a configuration says so, which the dump does not show.
-    let dump: Vec<Value> = cluster()
+    // nginx listens on 8080 only with a configuration, which is not in the dump.
+    let dump: Vec<Value> = healthy_dump()
         .iter()
-        .map(|own| {
-            serde_json::from_str(&own.to_string().replace("app:1", "nginx:1")).expect("JSON")
+        .map(|object| {
+            serde_json::from_str(&object.to_string().replace("app:1", "nginx:1")).expect("JSON")
         })
         .collect();
-    expect(
+    run_scenario(
         &dump,
         r#"until: "3m", steps: [(at: "1m", do: delete("pod/web-7c9-p0"))], expect: [
             always(that: ready("deployment/web", 4), until: "1m"),
@@ -215,10 +232,10 @@ fn a_replica_of_a_ready_container_passes_the_same_probes() {
 }
 
 #[test]
-fn a_static_pod_keeps_its_room_and_outlives_its_mirror_and_a_reboot() {
+fn static_pod_reserves_resources_and_survives_mirror_deletion_and_reboot() {
     // Of 4 CPUs the static pod has 0.5, so there is room for 7 replicas.
-    expect(
-        &cluster(),
+    run_scenario(
+        &healthy_dump(),
         r#"until: "5m", steps: [
             (at: "10s", do: scale("deployment/web", 8)), (at: "1m", do: delete("pod/relay-one")),
             (at: "2m", do: crash(node("one"), for: "20s"))],
@@ -250,15 +267,15 @@ fn an_autoscaler_at_its_target_keeps_its_replicas() {
         // More than the limit of the first container.
         ("memory", json!({"averageValue": "240Mi"})),
     ] {
-        let dump = [cluster(), vec![autoscaler(resource, &current)]].concat();
-        assert_stays(&format!("{resource} {current}"), &text(&dump));
+        let dump = [healthy_dump(), vec![autoscaler(resource, &current)]].concat();
+        assert_pods_unchanged(&format!("{resource} {current}"), &to_list_json(&dump));
     }
 }
 
 #[test]
-fn the_load_of_a_workload_outlasts_its_pods() {
-    let dump = [cluster(), vec![autoscaler("cpu", &json!({"averageValue": "150m"}))]].concat();
-    expect(
+fn workload_load_persists_across_a_rollout() {
+    let dump = [healthy_dump(), vec![autoscaler("cpu", &json!({"averageValue": "150m"}))]].concat();
+    run_scenario(
         &dump,
         r#"until: "10m", steps: [(at: "4m", do: set_image("deployment/web", "app:2", container: "app"))],
         expect: [always(that: field(of: "deployment/web", path: "spec.replicas", is: 2), from: "2m")]"#,
@@ -266,11 +283,11 @@ fn the_load_of_a_workload_outlasts_its_pods() {
 }
 
 #[test]
-fn objects_that_cannot_be_read_leave_every_answer_open() {
+fn unreadable_objects_make_expectations_inconclusive() {
     let plan_of = |scenario| {
-        let mut dump = cluster();
+        let mut dump = healthy_dump();
         dump[2]["spec"]["replicas"] = "many".into();
-        plan(&text(&dump), scenario)
+        plan(&to_list_json(&dump), scenario)
     };
     assert_eq!(plan_of(None).doubts.len(), 1);
     let scenario =
@@ -283,13 +300,13 @@ fn objects_that_cannot_be_read_leave_every_answer_open() {
 fn verdict_after(dump: &[Value], steps: &str) -> Arc<Verdict> {
     let scenario =
         format!(r#"(title: "t", until: "3m", cluster: (from: "dump.json"), steps: [{steps}])"#);
-    let plan = Arc::new(plan(&text(dump), Some(&scenario)));
+    let plan = Arc::new(plan(&to_list_json(dump), Some(&scenario)));
     Run::new(plan, RunOptions::default()).expect("a checked plan is built").finish().verdict
 }
 
 #[test]
-fn what_was_unhealthy_in_a_dump_must_not_get_worse() {
-    let mut degraded = cluster();
+fn unhealthy_dump_fails_only_if_it_degrades_further() {
+    let mut degraded = healthy_dump();
     // The fifth replica fits on no node.
     for workload in &mut degraded[2..4] {
         workload["spec"]["replicas"] = 5.into();
@@ -301,7 +318,7 @@ fn what_was_unhealthy_in_a_dump_must_not_get_worse() {
     let delete = r#"(at: "30s", do: delete("pod/web-7c9-p0"))"#;
     assert_eq!(verdict_after(&degraded, delete).status, VerdictStatus::Failed);
 
-    let mut without_owners = cluster();
+    let mut without_owners = healthy_dump();
     without_owners.drain(1..4);
     assert_eq!(verdict_after(&without_owners, "").status, VerdictStatus::Passed);
     let cordoned = format!(r#"(at: "20s", do: cordon("one")), {delete}"#);
@@ -315,7 +332,7 @@ fn what_was_unhealthy_in_a_dump_must_not_get_worse() {
 #[test]
 fn a_pod_that_ran_in_the_dump_runs_again_when_it_is_replaced() {
     // This image is known to need a password. The dump lists neither its Secret nor the RuntimeClass.
-    let dump = serde_json::to_string(&cluster()).expect("JSON");
+    let dump = serde_json::to_string(&healthy_dump()).expect("JSON");
     let mysql = r#""mysql:8","env":[{"name":"MYSQL_ROOT_PASSWORD","valueFrom":{"secretKeyRef":{"name":"s","key":"k"}}}]"#;
     let dump = dump
         .replace(r#""agent:1""#, mysql)

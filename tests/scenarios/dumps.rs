@@ -1,4 +1,4 @@
-//! A run can begin with a cluster as `kubectl get … -o yaml` printed it: everything goes on as it was.
+//! Tests that a run started from `kubectl get … -o yaml` output preserves the cluster's state.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,50 +9,51 @@ use prova::scenario::{Loaded, Overrides, Plan, load};
 
 const SHOP: &str = "scenarios/dumps/shop.yaml";
 
-fn loaded(name: &str, until: &str) -> Loaded<Plan> {
+fn load_dump(name: &str, until: &str) -> Loaded<Plan> {
     let overrides = Overrides { until: Some(until.to_owned()), ..Overrides::default() };
-    let loaded = load(&[name], &overrides, &crate::common::Files);
+    let loaded = load(&[name], &overrides, &crate::common::RepositoryFiles);
     assert!(!loaded.has_errors(), "{:?}", loaded.diagnostics);
     loaded
 }
 
-fn begun(plan: Plan) -> Run {
+fn start_run(plan: Plan) -> Run {
     Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built")
 }
 
-/// Identity, place, phase and restarts of every pod.
-fn pods(run: &Run) -> BTreeMap<String, String> {
+/// The UID, node, phase, readiness and restart count of every pod.
+fn pod_summaries(run: &Run) -> BTreeMap<String, String> {
     let stored = run.sim().world().stored(Kind::Pod);
-    let stands = |pod: &Arc<Pod>| {
-        let restarts: i32 = pod.status.container_statuses.iter().map(|own| own.restart_count).sum();
+    let summarize = |pod: &Arc<Pod>| {
+        let restarts: i32 =
+            pod.status.container_statuses.iter().map(|status| status.restart_count).sum();
         let (uid, node, phase) = (pod.metadata.uid, &pod.spec.node_name, pod.status.phase);
         (pod.key().to_string(), format!("{uid} {node} {phase:?} {} {restarts}", pod.is_ready()))
     };
-    stored.iter().filter_map(Pod::of).map(stands).collect()
+    stored.iter().filter_map(Pod::of).map(summarize).collect()
 }
 
 #[test]
-fn left_alone_nothing_moves_restarts_or_is_made() {
-    let mut run = begun(loaded(SHOP, "15m").value.expect("a plan"));
-    let before = pods(&run);
+fn dump_is_stable_without_faults() {
+    let mut run = start_run(load_dump(SHOP, "15m").value.expect("a plan"));
+    let before = pod_summaries(&run);
     assert_eq!(before.len(), 8);
     run.finish();
-    assert_eq!(pods(&run), before);
+    assert_eq!(pod_summaries(&run), before);
     let world = run.sim().world();
     let nodes = world.stored(Kind::Node);
     let ready =
-        nodes.iter().filter_map(Node::of).filter(|it| it.status.conditions.is_true("Ready"));
+        nodes.iter().filter_map(Node::of).filter(|node| node.status.conditions.is_true("Ready"));
     assert_eq!((nodes.len(), ready.count()), (3, 3));
-    // The older revision differs in a password alone, which nobody has read; it stays empty.
+    // The older revision differs only in a redacted password. It stays at zero replicas.
     assert_eq!(world.stored(Kind::ReplicaSet).len(), 3);
-    let made = run.seen().expect("it is observed").metrics.created.clone();
-    let others = made.keys().filter(|kind| !matches!(kind, Kind::Lease | Kind::Event));
-    assert_eq!(others.count(), 0, "{made:?}");
+    let created = run.seen().expect("it is observed").metrics.created.clone();
+    let others = created.keys().filter(|kind| !matches!(kind, Kind::Lease | Kind::Event));
+    assert_eq!(others.count(), 0, "{created:?}");
 }
 
 #[test]
-fn a_secret_of_a_dump_is_found_nowhere() {
-    let loaded = loaded(SHOP, "1m");
+fn secrets_in_a_dump_are_redacted() {
+    let loaded = load_dump(SHOP, "1m");
     for file in loaded.files.iter() {
         assert!(!file.text.contains("kimse-gormesin") && !file.text.contains("eski-parola"));
     }
@@ -61,7 +62,7 @@ fn a_secret_of_a_dump_is_found_nowhere() {
 }
 
 /// A cluster of one node with one pod in this state.
-fn sick(phase: &str, state: &str) -> String {
+fn unhealthy_dump(phase: &str, state: &str) -> String {
     let at = "2026-03-20T09:00:00Z";
     format!(
         r#"{{"kind": "List", "apiVersion": "v1", "items": [
@@ -83,36 +84,40 @@ fn sick(phase: &str, state: &str) -> String {
 }
 
 #[test]
-fn what_was_sick_stays_sick() {
+fn unhealthy_pods_stay_unhealthy() {
     let crash = r#""state": {"waiting": {"reason": "CrashLoopBackOff", "message": "back-off 5m0s restarting failed container=c"}},
         "lastState": {"terminated": {"exitCode": 3, "reason": "Error",
             "startedAt": "2026-03-20T09:28:00Z", "finishedAt": "2026-03-20T09:28:07Z"}}"#;
     let image = r#""state": {"waiting": {"reason": "ImagePullBackOff"}}"#;
-    for (phase, state, restarts, word) in
+    for (phase, state, restarts, reason) in
         [("Running", crash, 11, "CrashLoopBackOff"), ("Pending", image, 9, "ImagePullBackOff")]
     {
-        let text = sick(phase, state);
+        let text = unhealthy_dump(phase, state);
         let sources = |_: &str| Ok(text.clone());
         let overrides = Overrides { until: Some("12m".to_owned()), ..Overrides::default() };
         let plan = load(&["dump.json"], &overrides, &sources).value.expect("a plan");
-        let mut run = begun(plan);
+        let mut run = start_run(plan);
         run.finish();
         let pods = run.sim().world().stored(Kind::Pod);
         let pod = pods.first().and_then(Pod::of).expect("the pod is there");
-        let own = pod.status.container_statuses.first().expect("it has a container");
-        let waits = own.state.waiting.as_ref().map(|it| it.reason.as_str());
-        assert_eq!((own.restart_count, waits), (restarts, Some(word)));
+        let status = pod.status.container_statuses.first().expect("it has a container");
+        let waiting_reason = status.state.waiting.as_ref().map(|waiting| waiting.reason.as_str());
+        assert_eq!((status.restart_count, waiting_reason), (restarts, Some(reason)));
     }
 }
 
 #[test]
-fn what_a_dump_lacks_is_said_and_its_passwords_are_not() {
-    let loaded =
-        load(&["tests/samples/dump-with-gaps.yaml"], &Overrides::default(), &crate::common::Files);
-    let codes: Vec<&str> = loaded.diagnostics.iter().map(|found| found.code.code).collect();
+fn incomplete_dump_is_reported_without_leaking_passwords() {
+    let loaded = load(
+        &["tests/samples/dump-with-gaps.yaml"],
+        &Overrides::default(),
+        &crate::common::RepositoryFiles,
+    );
+    let codes: Vec<&str> =
+        loaded.diagnostics.iter().map(|diagnostic| diagnostic.code.code).collect();
     for code in ["P0601", "P0602", "P0603"] {
         assert!(codes.contains(&code), "{code}: {codes:?}");
     }
-    let said = format!("{:?} {:?}", loaded.diagnostics, loaded.files);
-    assert!(!said.contains("gizli"), "{said}");
+    let output = format!("{:?} {:?}", loaded.diagnostics, loaded.files);
+    assert!(!output.contains("gizli"), "{output}");
 }

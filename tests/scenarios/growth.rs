@@ -1,4 +1,4 @@
-//! The history of a long run does not grow with the pods that are gone.
+//! Tests that the history of a long run does not grow with deleted pods.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use prova::observe::trace_lines;
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 
-/// Ten pods come and go every minute; `@volumes` and `@expect` are filled in.
+/// Creates and deletes ten pods a minute. `@volumes` and `@expect` are placeholders.
 const CHURN: &str = r##"(title: "churn", until: "66m",
 cluster: (nodes: [(name: "n", count: 1)], images: {"task": (start: "300ms", runs_for: "1s")}),
 apply: [inline(r#"
@@ -30,7 +30,7 @@ spec:
 const EPHEMERAL: &str = "{name: v, ephemeral: {volumeClaimTemplate: {spec: \
     {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}}";
 
-fn churn(volumes: &str, expect: &str) -> Run {
+fn start_churn_run(volumes: &str, expect: &str) -> Run {
     let text = CHURN.replace("@volumes", volumes).replace("@expect", expect);
     let loaded =
         load(&["s.ron"], &Overrides::default(), &InMemorySources::new().with("s.ron", &*text));
@@ -38,48 +38,52 @@ fn churn(volumes: &str, expect: &str) -> Run {
     Run::new(plan, RunOptions::default()).expect("a checked plan is built")
 }
 
-/// Plays as `prova run` does. Returns how many pods were deleted, and how many facts are kept.
-fn play_until(run: &mut Run, minute: u64) -> (u64, usize) {
+/// Runs as `prova run` does. Returns the numbers of deleted pods and retained facts.
+fn run_until(run: &mut Run, minute: u64) -> (u64, usize) {
     while run.now() < SimTime::from_secs(minute * 60) {
         run.play_until(run.now() + Span::mins(1));
         run.forget_facts();
     }
-    let seen = run.seen().expect("the run is observed");
-    (seen.metrics.deleted.get(&Kind::Pod).copied().unwrap_or(0), seen.facts.iter().count())
+    let observation = run.seen().expect("the run is observed");
+    (
+        observation.metrics.deleted.get(&Kind::Pod).copied().unwrap_or(0),
+        observation.facts.iter().count(),
+    )
 }
 
 #[test]
-fn a_long_run_keeps_no_facts_about_deleted_pods_and_ends_as_one_that_does() {
-    let mut run = churn(EPHEMERAL, "");
-    play_until(&mut run, 59);
-    let mut keeping = run.clone();
-    // By then the pods and Jobs from before the first hour ended are gone.
-    let (deleted, kept) = play_until(&mut run, 64);
-    assert_eq!(play_until(&mut run, 65), (deleted + 10, kept));
-    let (short, full) = (run.finish(), keeping.finish());
+fn pruning_facts_of_deleted_pods_does_not_change_the_result() {
+    let mut run = start_churn_run(EPHEMERAL, "");
+    run_until(&mut run, 59);
+    let mut unpruned = run.clone();
+    // By then the pods and Jobs from the first hour have been deleted.
+    let (deleted, kept) = run_until(&mut run, 64);
+    assert_eq!(run_until(&mut run, 65), (deleted + 10, kept));
+    let (short, full) = (run.finish(), unpruned.finish());
     assert!(full.passed() && short.passed() && !run.lacks_facts());
     assert_eq!(short.digest, full.digest);
-    let facts = |run: &Run| run.seen().map(|seen| seen.facts.len());
-    assert_eq!(facts(&run), facts(&keeping));
+    let facts = |run: &Run| run.seen().map(|observation| observation.facts.len());
+    assert_eq!(facts(&run), facts(&unpruned));
 }
 
 #[test]
-fn a_long_run_that_fails_is_played_again_to_the_report_of_one_that_forgot_nothing() {
-    let mut run = churn("", r#"never(that: exists("cronjob/tick"), from: "65m")"#);
-    let mut again = run.clone();
-    play_until(&mut run, 59);
-    let mut keeping = run.clone();
-    play_until(&mut run, 66);
+fn replay_of_a_failed_pruned_run_gives_the_full_report() {
+    let mut run = start_churn_run("", r#"never(that: exists("cronjob/tick"), from: "65m")"#);
+    let mut replay = run.clone();
+    run_until(&mut run, 59);
+    let mut unpruned = run.clone();
+    run_until(&mut run, 66);
     assert!(run.lacks_facts());
-    again.skip_inspection();
-    let (second, full) = (again.finish(), keeping.finish());
-    assert!(!full.passed() && !again.lacks_facts());
+    replay.skip_inspection();
+    let (second, full) = (replay.finish(), unpruned.finish());
+    assert!(!full.passed() && !replay.lacks_facts());
     assert_eq!(format!("{second:?}"), format!("{full:?}"));
     assert_eq!(run.report().digest, full.digest);
     let last_causes = |run: &Run| {
-        let seen = run.seen().expect("the run is observed");
-        let last = seen.facts.iter().skip(seen.facts.len() - 50);
-        last.flat_map(|(id, _)| trace_lines(&seen.facts, id, &seen.directory)).collect::<Vec<_>>()
+        let observation = run.seen().expect("the run is observed");
+        let last = observation.facts.iter().skip(observation.facts.len() - 50);
+        last.flat_map(|(id, _)| trace_lines(&observation.facts, id, &observation.directory))
+            .collect::<Vec<_>>()
     };
-    assert_eq!(last_causes(&again), last_causes(&keeping));
+    assert_eq!(last_causes(&replay), last_causes(&unpruned));
 }

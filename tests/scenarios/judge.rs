@@ -1,4 +1,5 @@
-//! The incremental judge against a naive one, which evaluates every predicate after every event.
+//! Compares the incremental expectation checker with a naive one that evaluates every predicate after every
+//! event.
 
 use std::sync::Arc;
 
@@ -39,7 +40,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
 subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: ada}]
 "#;
 
-/// Each changes the truth of some of the [`LEAVES`].
+/// Each step changes the value of some of the [`LEAVES`].
 const STEPS: &str = r#"
     (at: "12s", do: write(of: "deployment/web", path: "/tmp/a", text: "x")),
     (at: "14s", do: snapshot_save("a")),
@@ -94,7 +95,7 @@ fn plan(steps: &str, traffic: &str, expectations: &[String]) -> Arc<Plan> {
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics)))
 }
 
-fn begin(plan: Arc<Plan>, seed: u64) -> Run {
+fn start_run(plan: Arc<Plan>, seed: u64) -> Run {
     Run::new(plan, RunOptions { seed: Some(seed), observe: true }).expect("a checked plan is built")
 }
 
@@ -107,12 +108,12 @@ enum Formula {
 }
 
 impl Formula {
-    fn text(&self) -> String {
+    fn to_ron(&self) -> String {
         let list =
-            |parts: &[Formula]| parts.iter().map(Formula::text).collect::<Vec<_>>().join(", ");
+            |parts: &[Formula]| parts.iter().map(Formula::to_ron).collect::<Vec<_>>().join(", ");
         match self {
             Formula::Leaf(number) => LEAVES[*number].to_owned(),
-            Formula::Not(part) => format!("not({})", part.text()),
+            Formula::Not(part) => format!("not({})", part.to_ron()),
             Formula::All(parts) => format!("all([{}])", list(parts)),
             Formula::Any(parts) => format!("any([{}])", list(parts)),
         }
@@ -129,15 +130,15 @@ impl Formula {
 }
 
 #[derive(Clone, Debug)]
-struct Case {
-    word: &'static str,
+struct ExpectationCase {
+    operator: &'static str,
     that: Formula,
     then: Formula,
     from_ms: u64,
     length_ms: u64,
 }
 
-fn cases() -> impl Strategy<Value = Vec<Case>> {
+fn cases() -> impl Strategy<Value = Vec<ExpectationCase>> {
     let formula = (0..LEAVES.len()).prop_map(Formula::Leaf).prop_recursive(2, 5, 3, |inner| {
         prop_oneof![
             inner.clone().prop_map(|part| Formula::Not(Box::new(part))),
@@ -145,13 +146,13 @@ fn cases() -> impl Strategy<Value = Vec<Case>> {
             prop::collection::vec(inner, 1..4).prop_map(Formula::Any),
         ]
     });
-    let word = prop::sample::select(vec!["always", "never", "eventually", "settles", "before"]);
-    // Whole seconds meet the steps; a few milliseconds see no event at all.
+    let operator = prop::sample::select(vec!["always", "never", "eventually", "settles", "before"]);
+    // Whole seconds coincide with the steps; windows of a few milliseconds contain no event.
     let from = prop_oneof![(0..49u64).prop_map(|secs| secs * 1_000), 0..49_000u64];
     let length = prop_oneof![1..5u64, (1..20u64).prop_map(|secs| secs * 1_000), 1..UNTIL_MS];
-    let case = (word, formula.clone(), formula, from, length);
-    let case = case.prop_map(|(word, that, then, from_ms, length_ms)| Case {
-        word,
+    let case = (operator, formula.clone(), formula, from, length);
+    let case = case.prop_map(|(operator, that, then, from_ms, length_ms)| ExpectationCase {
+        operator,
         that,
         then,
         from_ms,
@@ -160,33 +161,35 @@ fn cases() -> impl Strategy<Value = Vec<Case>> {
     prop::collection::vec(case, 600)
 }
 
-/// The truth of every leaf: at the beginning, and after each event that altered one.
-type History = Vec<(SimTime, Vec<bool>)>;
+/// The value of every leaf at the start and after each event that changed one.
+type LeafHistory = Vec<(SimTime, Vec<bool>)>;
 
-impl Case {
-    fn text(&self) -> String {
-        let Case { word, that, then, from_ms, length_ms } = self;
-        let end = match *word {
-            "before" => return format!("before(first: {}, then: {})", that.text(), then.text()),
+impl ExpectationCase {
+    fn to_ron(&self) -> String {
+        let ExpectationCase { operator, that, then, from_ms, length_ms } = self;
+        let end = match *operator {
+            "before" => {
+                return format!("before(first: {}, then: {})", that.to_ron(), then.to_ron());
+            }
             "always" | "never" => format!(r#"until: "{}ms""#, from_ms + length_ms),
             _ => format!(r#"within: "{length_ms}ms""#),
         };
-        format!(r#"{word}(that: {}, from: "{from_ms}ms", {end})"#, that.text())
+        format!(r#"{operator}(that: {}, from: "{from_ms}ms", {end})"#, that.to_ron())
     }
 
-    /// The moment of `Held`, or the moment of a broken `always` or `never`, from the definitions.
-    fn naive(&self, history: &History) -> Result<Option<SimTime>, Option<SimTime>> {
+    /// Returns when the expectation was met, or when an `always` or `never` was violated.
+    fn evaluate_naively(&self, history: &LeafHistory) -> Result<Option<SimTime>, Option<SimTime>> {
         let start =
-            SimTime::ZERO + Span::millis(if self.word == "before" { 0 } else { self.from_ms });
+            SimTime::ZERO + Span::millis(if self.operator == "before" { 0 } else { self.from_ms });
         let end = start + Span::millis(self.length_ms);
         let opening = history.iter().rposition(|(at, _)| *at <= start).expect("a first state");
         let states = history[opening..].iter().map(|(at, leaves)| (start.max(*at), leaves));
-        let first = |formula: &Formula, wanted: bool| {
-            states.clone().find(|(_, leaves)| formula.holds(leaves) == wanted).map(|(at, _)| at)
+        let first = |formula: &Formula, expected: bool| {
+            states.clone().find(|(_, leaves)| formula.holds(leaves) == expected).map(|(at, _)| at)
         };
-        let held = match self.word {
+        let held = match self.operator {
             "always" | "never" => {
-                let broken = first(&self.that, self.word == "never").filter(|at| *at < end);
+                let broken = first(&self.that, self.operator == "never").filter(|at| *at < end);
                 return broken.map_or(Ok(None), |at| Err(Some(at)));
             }
             "eventually" => first(&self.that, true).filter(|at| *at <= end),
@@ -201,14 +204,15 @@ impl Case {
     }
 }
 
-fn history(seed: u64) -> History {
+fn record_history(seed: u64) -> LeafHistory {
     let plan = plan(STEPS, "", &LEAVES.map(|leaf| format!("eventually(that: {leaf})")));
-    let mut run = begin(plan.clone(), seed);
-    let mut history = History::new();
+    let mut run = start_run(plan.clone(), seed);
+    let mut history = LeafHistory::new();
     loop {
-        let seen = run.seen().expect("the run is observed");
-        let truth = |one: &Expectation| matches!(one, Expectation::Eventually(it) if holds(&it.that, seen).0);
-        let leaves: Vec<bool> = plan.expect.iter().map(|one| truth(&one.value)).collect();
+        let observation = run.seen().expect("the run is observed");
+        let truth = |expectation: &Expectation| matches!(expectation, Expectation::Eventually(eventually) if holds(&eventually.that, observation).0);
+        let leaves: Vec<bool> =
+            plan.expect.iter().map(|expectation| truth(&expectation.value)).collect();
         if history.last().is_none_or(|(_, last)| *last != leaves) {
             history.push((run.now(), leaves));
         }
@@ -219,32 +223,32 @@ fn history(seed: u64) -> History {
 }
 
 #[test]
-fn the_judge_agrees_with_one_that_evaluates_after_every_event() {
+fn incremental_evaluation_matches_naive_evaluation() {
     let mut runner = TestRunner::deterministic();
     for seed in 1..=3 {
-        let history = history(seed);
+        let history = record_history(seed);
         for (number, leaf) in LEAVES.iter().enumerate() {
             let changes = history.windows(2).any(|pair| pair[0].1[number] != pair[1].1[number]);
             assert!(changes, "{leaf} never changes, so it tests nothing");
         }
         let cases = cases().new_tree(&mut runner).expect("a strategy without filters").current();
-        let texts: Vec<String> = cases.iter().map(Case::text).collect();
-        let outcomes = begin(plan(STEPS, "", &texts), seed).finish().outcomes;
+        let texts: Vec<String> = cases.iter().map(ExpectationCase::to_ron).collect();
+        let outcomes = start_run(plan(STEPS, "", &texts), seed).finish().outcomes;
         assert_eq!(outcomes.len(), cases.len());
         for (case, outcome) in cases.iter().zip(outcomes) {
-            let found = match outcome {
+            let actual = match outcome {
                 ExpectationOutcome::Held(at) => Ok(at),
                 ExpectationOutcome::Broken(finding) => {
-                    Err(["always", "never"].contains(&case.word).then_some(finding.at))
+                    Err(["always", "never"].contains(&case.operator).then_some(finding.at))
                 }
             };
-            assert_eq!(found, case.naive(&history), "seed {seed}: {}", case.text());
+            assert_eq!(actual, case.evaluate_naively(&history), "seed {seed}: {}", case.to_ron());
         }
     }
 }
 
 #[test]
-fn an_expectation_is_not_evaluated_while_nothing_that_it_reads_changes() {
+fn expectation_is_reevaluated_only_when_its_inputs_change() {
     let expectations = [
         r#"always(that: ready("deployment/web"), from: "20s", until: "45s")"#,
         r#"never(that: any([event(reason: "Killing"), cordoned("n2")]), from: "20s", until: "45s")"#,
@@ -252,7 +256,7 @@ fn an_expectation_is_not_evaluated_while_nothing_that_it_reads_changes() {
     ];
     let traffic = r#"(name: "c", service: "web", rate: constant(20), start: "15s")"#;
     let steps = r#"(at: "30s", do: cordon("n1"))"#;
-    let mut run = begin(plan(steps, traffic, &expectations.map(str::to_owned)), 1);
+    let mut run = start_run(plan(steps, traffic, &expectations.map(str::to_owned)), 1);
     assert!(run.finish().passed());
     assert_eq!(
         run.evaluations(),
@@ -262,13 +266,13 @@ fn an_expectation_is_not_evaluated_while_nothing_that_it_reads_changes() {
 }
 
 #[test]
-fn a_latency_bound_is_about_the_requests_of_its_window() {
+fn latency_bound_applies_only_to_requests_in_its_window() {
     let expectations = [("15s", "25s"), ("30s", "35s"), ("42s", "50s")].map(|(from, until)| {
         format!(r#"requests(p99_at_most: "200ms", from: "{from}", until: "{until}")"#)
     });
     let traffic = r#"(name: "c", service: "web", rate: constant(20), start: "15s")"#;
     let steps = r#"(at: "28s", do: slow_app(of: "deployment/web", by: "500ms", for: "10s"))"#;
-    let report = begin(plan(steps, traffic, &expectations), 1).finish();
+    let report = start_run(plan(steps, traffic, &expectations), 1).finish();
     let broken: Vec<bool> = report.outcomes.iter().map(ExpectationOutcome::is_broken).collect();
     assert_eq!(broken, [false, true, false]);
 }

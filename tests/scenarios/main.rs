@@ -1,4 +1,4 @@
-//! Every scenario parses without a finding, runs, meets its expectations and breaks no law.
+//! Tests that every scenario loads without errors, meets its expectations and violates no invariant.
 
 mod causes;
 #[path = "../common/mod.rs"]
@@ -20,41 +20,41 @@ use prova::scenario::{Overrides, load};
 
 #[test]
 fn every_scenario_meets_its_expectations() {
-    let mut wrong = Vec::new();
-    let mut played = rows::Played::new();
+    let mut failures = Vec::new();
+    let mut results = rows::ExpectationResults::new();
     for name in common::scenario_names() {
         let plan = common::plan(&name);
         let mut run =
             Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
         let report = run.finish();
         for (expectation, outcome) in plan.expect.iter().zip(&report.outcomes) {
-            let (word, note) = (expectation.value.word(), expectation.value.note());
-            played.insert((name.clone(), note.to_owned()), (word, !outcome.is_broken()));
+            let (operator, note) = (expectation.value.word(), expectation.value.note());
+            results.insert((name.clone(), note.to_owned()), (operator, !outcome.is_broken()));
             if let ExpectationOutcome::Broken(finding) = outcome {
-                wrong.push(format!("{name}: {word} at {}: {}", finding.at, finding.seen));
+                failures.push(format!("{name}: {operator} at {}: {}", finding.at, finding.seen));
             }
         }
         for violation in &report.violations {
-            wrong
+            failures
                 .push(format!("{name}: {} at {}: {}", violation.law, violation.at, violation.seen));
         }
         assert!(!plan.expect.is_empty(), "{name} expects nothing");
         assert!(!plan.notes.trim().is_empty(), "{name} has no notes");
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
-    rows::hold(&played);
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+    rows::assert_table_is_current(&results);
 }
 
 #[test]
-fn no_scenario_has_a_finding() {
+fn every_scenario_loads_without_errors() {
     let names = common::scenario_names();
     let large = ["100-nodes", "1000-nodes", "5000-nodes", "5000-nodes-services"];
     let large = large.map(|name| format!("scale/{name}"));
     for name in names.iter().chain(&large) {
         let file = format!("scenarios/{name}.ron");
-        let loaded = load(&[&file], &Overrides::default(), &common::Files);
+        let loaded = load(&[&file], &Overrides::default(), &common::RepositoryFiles);
         let codes: Vec<String> =
-            loaded.diagnostics.iter().map(|found| format!("{:?}", found.code)).collect();
+            loaded.diagnostics.iter().map(|diagnostic| format!("{:?}", diagnostic.code)).collect();
         assert!(loaded.value.is_some() && !loaded.has_errors(), "{file}: {codes:?}");
     }
 }

@@ -1,4 +1,4 @@
-//! A run that keeps nothing for inspection tells the same story as one that does.
+//! Tests that a run without inspection data has the same facts and verdict as a full run.
 
 use prova::lab::{Run, RunOptions};
 use prova::observe::trace_lines;
@@ -6,10 +6,13 @@ use prova::observe::trace_lines;
 use crate::common;
 
 /// The digest, the verdict, and every fact with its causes.
-fn story(run: &mut Run) -> Vec<String> {
+fn trace_and_report(run: &mut Run) -> Vec<String> {
     let report = run.finish();
-    let seen = run.seen().expect("the run is observed");
-    let facts = seen.facts.iter().flat_map(|(id, _)| trace_lines(&seen.facts, id, &seen.directory));
+    let observation = run.seen().expect("the run is observed");
+    let facts = observation
+        .facts
+        .iter()
+        .flat_map(|(id, _)| trace_lines(&observation.facts, id, &observation.directory));
     facts.chain([format!("{report:?}")]).collect()
 }
 
@@ -21,8 +24,9 @@ fn skipping_inspection_changes_no_fact_and_no_verdict() {
         let mut full = Run::new(common::plan(name), RunOptions::default()).expect("a checked plan");
         let mut short = full.clone();
         short.skip_inspection();
-        assert_eq!(story(&mut short), story(&mut full), "{name}");
-        let calls = |run: &Run| run.seen().map_or(0, |seen| seen.tape.calls().count());
+        assert_eq!(trace_and_report(&mut short), trace_and_report(&mut full), "{name}");
+        let calls =
+            |run: &Run| run.seen().map_or(0, |observation| observation.tape.calls().count());
         assert!(calls(&full) > 0 && calls(&short) == 0, "{name}");
     }
 }

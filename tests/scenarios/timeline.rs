@@ -1,4 +1,4 @@
-//! Seeking equals playing: however a state is reached, it is the same state.
+//! Tests that seeking reaches the same state as running forward.
 
 use std::sync::Arc;
 
@@ -14,11 +14,11 @@ use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, Plan, action, action_with_objects, load};
 use prova::texts::Lang;
 
-struct Disk(Vec<(String, String)>);
+struct OverlaySources(Vec<(String, String)>);
 
-impl Sources for Disk {
+impl Sources for OverlaySources {
     fn read(&self, name: &str) -> Result<String, ReadError> {
-        if let Some((_, text)) = self.0.iter().find(|(known, _)| known == name) {
+        if let Some((_, text)) = self.0.iter().find(|(path, _)| path == name) {
             return Ok(text.clone());
         }
         let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -26,18 +26,17 @@ impl Sources for Disk {
     }
 }
 
-fn plan_of(file: &str, texts: Vec<(String, String)>) -> Arc<Plan> {
-    let loaded = load(&[file], &Overrides::default(), &Disk(texts));
+fn load_plan(file: &str, texts: Vec<(String, String)>) -> Arc<Plan> {
+    let loaded = load(&[file], &Overrides::default(), &OverlaySources(texts));
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{file}: {:?}", loaded.diagnostics)))
 }
 
 fn plan(name: &str) -> Arc<Plan> {
-    plan_of(&format!("scenarios/{name}.ron"), Vec::new())
+    load_plan(&format!("scenarios/{name}.ron"), Vec::new())
 }
 
-/// Everything that tells two states apart.
-fn state(run: &Run) -> (u64, String, u64, usize, Vec<(usize, SimTime)>) {
-    let facts = run.seen().map_or(0, |seen| seen.facts.len());
+fn fingerprint(run: &Run) -> (u64, String, u64, usize, Vec<(usize, SimTime)>) {
+    let facts = run.seen().map_or(0, |observation| observation.facts.len());
     let bookmarks = run.bookmarks().iter().map(|(number, at)| (*number, *at)).collect();
     let sim = run.sim();
     (run.steps(), sim.digest().to_string(), sim.delivered(), facts, bookmarks)
@@ -47,66 +46,66 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(12))]
 
     #[test]
-    fn a_state_is_the_same_by_playing_by_seeking_and_by_its_number(
+    fn running_and_seeking_by_time_or_step_reach_the_same_state(
         seconds in 1u64..150, detour in 0u64..170, explored in any::<bool>(),
     ) {
         let plan = plan("leader-election");
         let at = SimTime::ZERO + Span::secs(seconds);
-        let mut played = Run::new(plan.clone(), RunOptions::default()).unwrap();
-        played.play_until(at);
+        let mut reference = Run::new(plan.clone(), RunOptions::default()).unwrap();
+        reference.play_until(at);
         let mut timeline = Timeline::new(plan, RunOptions::default()).unwrap();
         if explored {
             timeline.explore_all();
         }
         timeline.seek(SimTime::ZERO + Span::secs(detour));
         timeline.seek(at);
-        prop_assert_eq!(state(timeline.run()), state(&played));
+        prop_assert_eq!(fingerprint(timeline.run()), fingerprint(&reference));
         let here = timeline.cursor();
         timeline.seek_step(here.step / 2);
         timeline.seek_step(here.step);
-        prop_assert_eq!(state(timeline.run()), state(&played));
+        prop_assert_eq!(fingerprint(timeline.run()), fingerprint(&reference));
         prop_assert!(timeline.back());
         prop_assert_eq!(timeline.cursor().step, here.step - 1);
         prop_assert!(timeline.forward());
-        prop_assert_eq!(state(timeline.run()), state(&played));
+        prop_assert_eq!(fingerprint(timeline.run()), fingerprint(&reference));
     }
 
     #[test]
-    fn a_journey_in_bites_ends_where_the_direct_one_ends(
-        seconds in 1u64..150, detour in 0u64..170_000, explored in any::<bool>(), bite in 1u64..3_000,
+    fn batched_seek_matches_direct_seek(
+        seconds in 1u64..150, detour in 0u64..170_000, explored in any::<bool>(), batch in 1u64..3_000,
     ) {
         let plan = plan("leader-election");
         let mut direct = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
         direct.seek(at(seconds));
-        let there = direct.cursor();
+        let target = direct.cursor();
         let mut timeline = Timeline::new(plan, RunOptions::default()).unwrap();
         if explored {
             timeline.explore_all();
         }
-        // A moment at which nothing happens: the cursor has waited for it.
+        // No event occurs at this time, so the cursor rests between steps.
         timeline.seek(SimTime::ZERO + Span::nanos(detour * 1_000_003));
-        let home = (timeline.cursor(), state(timeline.run()));
-        journey(&mut timeline, SeekTarget::Time(at(seconds)), bite);
-        prop_assert_eq!((timeline.cursor(), state(timeline.run())), (there, state(direct.run())));
-        journey(&mut timeline, SeekTarget::Step(there.step / 2), bite);
-        direct.seek_step(there.step / 2);
+        let origin = (timeline.cursor(), fingerprint(timeline.run()));
+        seek_in_batches(&mut timeline, SeekTarget::Time(at(seconds)), batch);
+        prop_assert_eq!((timeline.cursor(), fingerprint(timeline.run())), (target, fingerprint(direct.run())));
+        seek_in_batches(&mut timeline, SeekTarget::Step(target.step / 2), batch);
+        direct.seek_step(target.step / 2);
         prop_assert_eq!(timeline.cursor(), direct.cursor());
-        prop_assert_eq!(state(timeline.run()), state(direct.run()));
+        prop_assert_eq!(fingerprint(timeline.run()), fingerprint(direct.run()));
         // Back to the detour, whose time may lie beyond its last step.
-        journey(&mut timeline, SeekTarget::Back(home.0), bite);
-        prop_assert_eq!((timeline.cursor(), state(timeline.run())), home);
+        seek_in_batches(&mut timeline, SeekTarget::Back(origin.0), batch);
+        prop_assert_eq!((timeline.cursor(), fingerprint(timeline.run())), origin);
     }
 }
 
-/// A whole journey in bites of so many steps; every bite but the last may do only so much.
-fn journey(timeline: &mut Timeline, goal: SeekTarget, bite: u64) {
+/// Seeks to `goal` in batches of `batch` steps, and asserts that no batch is too large.
+fn seek_in_batches(timeline: &mut Timeline, goal: SeekTarget, batch: u64) {
     let mut before = timeline.cursor();
     for round in 0.. {
-        let there = timeline.go_on(goal, bite);
+        let arrived = timeline.go_on(goal, batch);
         let here = timeline.cursor();
-        // The first bite may begin at a checkpoint.
-        assert!(round == 0 || here.step <= before.step + 2 * bite, "a bite of {bite} is too big");
-        if there {
+        // The first batch may start from a checkpoint.
+        assert!(round == 0 || here.step <= before.step + 2 * batch, "a bite of {batch} is too big");
+        if arrived {
             return;
         }
         before = here;
@@ -114,7 +113,7 @@ fn journey(timeline: &mut Timeline, goal: SeekTarget, bite: u64) {
 }
 
 #[test]
-fn a_journey_that_is_left_half_way_stands_in_a_state_of_the_run() {
+fn interrupted_seek_leaves_a_valid_state() {
     let plan = plan("leader-election");
     let end = plan.until;
     let mut whole = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
@@ -130,77 +129,80 @@ fn a_journey_that_is_left_half_way_stands_in_a_state_of_the_run() {
     let half = timeline.cursor();
     assert_eq!(half.step, from + 1_500);
     assert!(timeline.frontier().at >= at(100), "what was known stays known");
-    let mut played = Timeline::new(plan, RunOptions::default()).unwrap();
-    played.seek_step(half.step);
-    assert_eq!(state(timeline.run()), state(played.run()));
-    // From there every key works as ever.
+    let mut reference = Timeline::new(plan, RunOptions::default()).unwrap();
+    reference.seek_step(half.step);
+    assert_eq!(fingerprint(timeline.run()), fingerprint(reference.run()));
+    // Stepping and seeking still work from there.
     assert!(timeline.back() && timeline.forward());
-    assert_eq!(state(timeline.run()), state(played.run()));
+    assert_eq!(fingerprint(timeline.run()), fingerprint(reference.run()));
     timeline.seek(end);
-    assert_eq!(state(timeline.run()), state(whole.run()));
+    assert_eq!(fingerprint(timeline.run()), fingerprint(whole.run()));
 }
 
 #[test]
-fn a_fact_is_gone_to_from_before_and_from_behind() {
+fn seek_to_a_fact_works_forward_and_backward() {
     let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
     timeline.seek(at(60));
     let id = timeline.next_fact(|_, _| true).unwrap();
-    let wanted = (timeline.cursor(), state(timeline.run()));
+    let expected = (timeline.cursor(), fingerprint(timeline.run()));
     for from in [at(5), at(60), at(120)] {
         timeline.seek(from);
-        journey(&mut timeline, SeekTarget::Fact(FactId(id.0)), 700);
-        assert_eq!((timeline.cursor(), state(timeline.run())), wanted);
+        seek_in_batches(&mut timeline, SeekTarget::Fact(FactId(id.0)), 700);
+        assert_eq!((timeline.cursor(), fingerprint(timeline.run())), expected);
     }
 }
 
 #[test]
-fn a_search_in_bites_finds_what_the_direct_one_finds_or_goes_home() {
+fn batched_search_matches_direct_search_and_a_miss_restores_the_cursor() {
     let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
     let lost = predicate("event(reason: \"NodeNotReady\")", Lang::Tr).expect("a condition");
     let never = predicate("event(reason: \"Nonsense\")", Lang::Tr).expect("a condition");
     for first in [true, false] {
         timeline.seek(at(30));
         let direct = if first { timeline.first(&lost) } else { timeline.last(&lost) };
-        let wanted = state(timeline.run());
+        let expected = fingerprint(timeline.run());
         timeline.seek(at(30));
         let mut search = timeline.begin_search(&lost, first);
-        let mut bites = 0;
+        let mut batches = 0;
         let found = loop {
-            bites += 1;
+            batches += 1;
             match timeline.search_on(&mut search, 2_000) {
                 SearchStatus::NotYet => {}
                 SearchStatus::At(moment) => break Some(moment),
                 SearchStatus::Nothing => break None,
             }
         };
-        assert!(found.is_some() && found == direct && bites > 3, "{found:?} {direct:?} {bites}");
-        assert_eq!(state(timeline.run()), wanted);
+        assert!(
+            found.is_some() && found == direct && batches > 3,
+            "{found:?} {direct:?} {batches}"
+        );
+        assert_eq!(fingerprint(timeline.run()), expected);
     }
     timeline.seek(at(30));
-    let home = (timeline.cursor(), state(timeline.run()));
+    let origin = (timeline.cursor(), fingerprint(timeline.run()));
     assert_eq!(timeline.first(&never), None);
-    assert_eq!((timeline.cursor(), state(timeline.run())), home);
+    assert_eq!((timeline.cursor(), fingerprint(timeline.run())), origin);
 }
 
 #[test]
-fn a_scout_sees_another_moment_and_the_cursor_stays() {
+fn previewing_another_time_does_not_move_the_cursor() {
     let mut timeline = Timeline::new(plan("leader-election"), RunOptions::default()).unwrap();
     timeline.seek(at(80));
     timeline.seek(at(40));
-    let home = (timeline.cursor(), state(timeline.run()));
+    let origin = (timeline.cursor(), fingerprint(timeline.run()));
     let end = timeline.end();
     for to in [SimTime::ZERO, at(20), at(60), at(120), end] {
         let mut scout = timeline.scout(to);
         while !scout.go_on(900) {}
-        let mut played = timeline.clone();
-        played.seek(to);
-        assert_eq!(state(scout.run()), state(played.run()), "{to:?}");
-        assert_eq!((timeline.cursor(), state(timeline.run())), home);
+        let mut reference = timeline.clone();
+        reference.seek(to);
+        assert_eq!(fingerprint(scout.run()), fingerprint(reference.run()), "{to:?}");
+        assert_eq!((timeline.cursor(), fingerprint(timeline.run())), origin);
     }
 }
 
 #[test]
-fn the_end_of_a_timeline_is_the_end_of_a_run() {
+fn seeking_to_the_end_gives_the_report_of_a_full_run() {
     let plan = plan("node-failure");
     let report = Run::new(plan.clone(), RunOptions::default()).unwrap().finish();
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
@@ -215,7 +217,7 @@ fn the_end_of_a_timeline_is_the_end_of_a_run() {
 }
 
 #[test]
-fn a_fork_with_no_change_is_the_original_and_another_toleration_is_not() {
+fn fork_diverges_only_when_a_setting_changes() {
     let plan = plan("node-failure");
     let mut timeline = Timeline::new(plan, RunOptions::default()).unwrap();
     let late = SimTime::ZERO + Span::secs(200);
@@ -227,37 +229,37 @@ fn a_fork_with_no_change_is_the_original_and_another_toleration_is_not() {
             "30".to_owned(),
         ))
         .unwrap();
-    for one in [&mut timeline, &mut same, &mut other] {
-        one.seek(SimTime::ZERO + Span::secs(300));
+    for fork in [&mut timeline, &mut same, &mut other] {
+        fork.seek(SimTime::ZERO + Span::secs(300));
     }
-    assert_eq!(state(timeline.run()), state(same.run()));
+    assert_eq!(fingerprint(timeline.run()), fingerprint(same.run()));
     let differences = compare(timeline.run().seen().unwrap(), other.run().seen().unwrap());
     assert!(!differences.is_empty(), "replacements are there by then in the other future");
 }
 
 #[test]
-fn a_session_saved_as_a_scenario_is_the_same_run() {
+fn saved_session_replays_identically() {
     let file = "scenarios/first-pod.ron";
-    let plan = plan_of(file, Vec::new());
+    let plan = load_plan(file, Vec::new());
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(SimTime::ZERO + Span::secs(15));
     act(&mut timeline, "crash(kubelet(\"n1\"))");
     timeline.seek(plan.until);
-    let done = state(timeline.run());
+    let done = fingerprint(timeline.run());
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
-    let again = plan_of(file, vec![(file.to_owned(), saved)]);
+    let again = load_plan(file, vec![(file.to_owned(), saved)]);
     let mut run = Run::new(again, RunOptions::default()).unwrap();
     run.play_until(plan.until);
-    assert_eq!(state(&run), done);
+    assert_eq!(fingerprint(&run), done);
     let mut untouched = Run::new(plan.clone(), RunOptions::default()).unwrap();
     untouched.play_until(plan.until);
-    assert_ne!(state(&untouched).1, done.1);
+    assert_ne!(fingerprint(&untouched).1, done.1);
 }
 
-/// Does something at the cursor, in the scenario's words.
-fn act(timeline: &mut Timeline, words: &str) {
-    timeline.act(UserAction::new(action(words, Lang::Tr).expect("real words"), words));
+/// Performs an action, given in scenario syntax, at the cursor.
+fn act(timeline: &mut Timeline, source: &str) {
+    timeline.act(UserAction::new(action(source, Lang::Tr).expect("real words"), source));
 }
 
 fn at(seconds: u64) -> SimTime {
@@ -265,19 +267,19 @@ fn at(seconds: u64) -> SimTime {
 }
 
 #[test]
-fn a_user_action_is_met_again_from_every_earlier_moment() {
+fn user_action_is_replayed_after_a_rewind() {
     let mut timeline = Timeline::new(plan("first-pod"), RunOptions::default()).unwrap();
     timeline.explore_all();
     timeline.seek(at(15));
     act(&mut timeline, "crash(kubelet(\"n1\"))");
     timeline.seek(at(20));
-    let played = state(timeline.run());
+    let reference = fingerprint(timeline.run());
     timeline.seek(at(10));
     timeline.seek(at(20));
-    assert_eq!(state(timeline.run()), played, "by seeking");
+    assert_eq!(fingerprint(timeline.run()), reference, "by seeking");
     timeline.seek(at(10));
-    while timeline.cursor().step < played.0 && timeline.forward() {}
-    assert_eq!(state(timeline.run()), played, "by steps");
+    while timeline.cursor().step < reference.0 && timeline.forward() {}
+    assert_eq!(fingerprint(timeline.run()), reference, "by steps");
     timeline.seek(at(12));
     act(&mut timeline, "crash(runtime(\"n2\"))");
     assert_eq!(timeline.actions().len(), 2, "a later action stays planned");
@@ -285,13 +287,13 @@ fn a_user_action_is_met_again_from_every_earlier_moment() {
     assert!(fork.actions().iter().eq(timeline.actions().iter()));
     let mut without = timeline.fork(ForkChange::WithoutAction(1)).unwrap();
     without.seek(at(20));
-    assert_eq!(state(without.run()), played, "the first action alone");
+    assert_eq!(fingerprint(without.run()), reference, "the first action alone");
 }
 
 #[test]
 fn actions_of_one_instant_keep_their_order_in_the_saved_scenario() {
     let file = "scenarios/first-pod.ron";
-    let plan = plan_of(file, Vec::new());
+    let plan = load_plan(file, Vec::new());
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(at(15));
     // Its end falls on the very nanosecond of the next action.
@@ -301,54 +303,56 @@ fn actions_of_one_instant_keep_their_order_in_the_saved_scenario() {
     timeline.seek(plan.until);
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
-    let again = plan_of(file, vec![(file.to_owned(), saved)]);
+    let again = load_plan(file, vec![(file.to_owned(), saved)]);
     let mut run = Run::new(again, RunOptions::default()).unwrap();
     run.play_until(plan.until);
-    assert_eq!(state(&run), state(timeline.run()));
+    assert_eq!(fingerprint(&run), fingerprint(timeline.run()));
 }
 
 #[test]
-fn what_is_applied_by_hand_is_saved_as_a_step_that_applies_it() {
+fn manual_apply_is_saved_as_an_apply_step() {
     let file = "scenarios/first-pod.ron";
-    let plan = plan_of(file, Vec::new());
+    let plan = load_plan(file, Vec::new());
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(at(15));
-    let words = "apply(\"manifests/shop/frontend.yaml\")";
+    let source = "apply(\"manifests/shop/frontend.yaml\")";
     let (action, objects) =
-        action_with_objects(words, file, &Disk(Vec::new()), Lang::Tr).expect("a manifest");
+        action_with_objects(source, file, &OverlaySources(Vec::new()), Lang::Tr)
+            .expect("a manifest");
     assert!(!objects.is_empty());
-    timeline.act(UserAction { objects, ..UserAction::new(action, words) });
+    timeline.act(UserAction { objects, ..UserAction::new(action, source) });
     timeline.seek(plan.until);
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
     let mut run =
-        Run::new(plan_of(file, vec![(file.to_owned(), saved)]), RunOptions::default()).unwrap();
+        Run::new(load_plan(file, vec![(file.to_owned(), saved)]), RunOptions::default()).unwrap();
     run.play_until(plan.until);
-    assert_eq!(state(&run), state(timeline.run()));
-    let missing = action_with_objects("apply(\"none.yaml\")", file, &Disk(Vec::new()), Lang::En);
+    assert_eq!(fingerprint(&run), fingerprint(timeline.run()));
+    let missing =
+        action_with_objects("apply(\"none.yaml\")", file, &OverlaySources(Vec::new()), Lang::En);
     assert!(missing.unwrap_err().contains("none.yaml"));
 }
 
 #[test]
 fn many_user_actions_are_marked_and_saved_in_the_order_of_time() {
     let file = "scenarios/first-pod.ron";
-    let mut timeline = Timeline::new(plan_of(file, Vec::new()), RunOptions::default()).unwrap();
+    let mut timeline = Timeline::new(load_plan(file, Vec::new()), RunOptions::default()).unwrap();
     for number in (0..150).rev() {
         timeline.seek(at(10) + Span::millis(number));
         act(&mut timeline, "cordon(\"n1\")");
     }
     let marks = timeline.marks();
-    let mine: Vec<_> = marks.iter().filter(|mark| mark.kind == MarkKind::Action).collect();
-    assert!(mine.len() == 150 && mine.is_sorted_by_key(|mark| mark.at));
+    let actions: Vec<_> = marks.iter().filter(|mark| mark.kind == MarkKind::Action).collect();
+    assert!(actions.len() == 150 && actions.is_sorted_by_key(|mark| mark.at));
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
-    let again = plan_of(file, vec![(file.to_owned(), saved)]);
+    let again = load_plan(file, vec![(file.to_owned(), saved)]);
     let by_hand: Vec<_> = again.steps.iter().filter(|step| step.at >= at(10)).collect();
     assert!(by_hand.len() >= 150 && by_hand.is_sorted_by_key(|step| step.at));
 }
 
 #[test]
-fn facts_are_stops_forward_and_back() {
+fn next_and_previous_fact_move_the_cursor() {
     let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
     timeline.seek(SimTime::ZERO + Span::secs(100));
     let first = timeline.next_fact(|_, _| true).unwrap();

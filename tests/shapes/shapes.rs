@@ -1,8 +1,8 @@
-//! The table of Kubernetes' types, `src/protocol/shapes.txt`, is what `k8s-openapi` says.
+//! Checks the table of Kubernetes types, `src/protocol/shapes.txt`, against `k8s-openapi`.
 //!
-//! `cargo test -p prova-shapes` compares them; with `PROVA_REWRITE=1` in the environment it writes the table
-//! anew, which is all that a new version of Kubernetes needs here, besides the feature of `k8s-openapi`.
-//! The marks after `;` come from `.ci/protocol-marks` and are kept.
+//! `cargo test -p prova-shapes` compares them; `PROVA_REWRITE=1` regenerates the table. A new Kubernetes
+//! version needs only that and the matching `k8s-openapi` feature. The marks after `;` come from
+//! `.ci/protocol-marks` and are kept.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -24,11 +24,9 @@ use k8s_openapi::kube_aggregator::pkg::apis::apiregistration::v1 as aggregation;
 use k8s_openapi::schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value};
 
-/// Where the table lies.
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../src/protocol/shapes.txt");
 
-/// What stands above the table.
-const HEAD: &str = "\
+const HEADER: &str = "\
 # The types of Kubernetes 1.37. `PROVA_REWRITE=1 cargo test -p prova-shapes` writes them from k8s-openapi, which
 # has them from Kubernetes' own OpenAPI document. `.ci/protocol-marks` writes the marks after `;` and lists them.
 #
@@ -121,20 +119,20 @@ const BODIES: &[fn(&mut SchemaGenerator) -> String] = &[
     row::<authorization::SelfSubjectRulesReview>,
 ];
 
-fn row<T: Resource + JsonSchema>(all: &mut SchemaGenerator) -> String {
-    all.subschema_for::<T>();
-    format!("{} {} {}\n", T::KIND, T::API_VERSION, short(&T::schema_name()))
+fn row<T: Resource + JsonSchema>(generator: &mut SchemaGenerator) -> String {
+    generator.subschema_for::<T>();
+    format!("{} {} {}\n", T::KIND, T::API_VERSION, short_name(&T::schema_name()))
 }
 
-fn kinds(all: &mut SchemaGenerator) -> String {
-    all.subschema_for::<meta::DeleteOptions>();
-    all.subschema_for::<meta::ListMeta>();
+fn kinds(generator: &mut SchemaGenerator) -> String {
+    generator.subschema_for::<meta::DeleteOptions>();
+    generator.subschema_for::<meta::ListMeta>();
     let rows = ROWS.iter().map(|row| ("kind ", row)).chain(BODIES.iter().map(|row| ("body ", row)));
-    rows.map(|(label, row)| label.to_owned() + &row(all)).collect()
+    rows.map(|(label, row)| label.to_owned() + &row(generator)).collect()
 }
 
 /// The marks of a table by type and field; those of a type itself have the empty field name.
-fn marks(table: &str) -> BTreeMap<(&str, &str), &str> {
+fn parse_marks(table: &str) -> BTreeMap<(&str, &str), &str> {
     let mut marks = BTreeMap::new();
     for line in table.lines().filter(|line| !line.starts_with('#')) {
         let name = line.split([' ', ';']).next().unwrap_or_default();
@@ -148,25 +146,26 @@ fn marks(table: &str) -> BTreeMap<(&str, &str), &str> {
 }
 
 /// `core.v1.Pod` for `io.k8s.api.core.v1.Pod`.
-fn short(name: &str) -> &str {
+fn short_name(name: &str) -> &str {
     let start = name.rmatch_indices('.').nth(2).map_or(0, |(at, _)| at + 1);
     &name[start..]
 }
 
-/// The type that a schema describes, in the table's words.
-fn word<'s>(schema: &'s Value, all: &'s Map<String, Value>) -> Cow<'s, str> {
-    if let Some(name) = schema["$ref"].as_str().and_then(|own| own.rsplit('/').next()) {
-        return match short(name).rsplit('.').next().unwrap_or_default() {
+/// Formats a schema's type in the table's notation.
+fn type_notation<'s>(schema: &'s Value, definitions: &'s Map<String, Value>) -> Cow<'s, str> {
+    if let Some(name) = schema["$ref"].as_str().and_then(|reference| reference.rsplit('/').next()) {
+        return match short_name(name).rsplit('.').next().unwrap_or_default() {
             "IntOrString" => "int-or-text".into(),
             "MicroTime" => "micro-time".into(),
             "Quantity" => "quantity".into(),
             "Time" => "time".into(),
-            _ if all[name]["properties"].is_object() => short(name).into(),
-            _ => word(&all[name], all),
+            _ if definitions[name]["properties"].is_object() => short_name(name).into(),
+            _ => type_notation(&definitions[name], definitions),
         };
     }
     if let Some(choices) = schema["oneOf"].as_array() {
-        let words: Vec<_> = choices.iter().map(|own| word(own, all)).collect();
+        let words: Vec<_> =
+            choices.iter().map(|choice| type_notation(choice, definitions)).collect();
         return words.join("|").into();
     }
     match (schema["type"].as_str(), schema["format"].as_str()) {
@@ -176,28 +175,28 @@ fn word<'s>(schema: &'s Value, all: &'s Map<String, Value>) -> Cow<'s, str> {
         (Some("number"), _) => "number".into(),
         (Some("integer"), Some("int32")) => "int32".into(),
         (Some("integer"), _) => "int64".into(),
-        (Some("array"), _) => format!("[{}]", word(&schema["items"], all)).into(),
+        (Some("array"), _) => format!("[{}]", type_notation(&schema["items"], definitions)).into(),
         _ if schema["additionalProperties"].is_object() => {
-            format!("{{{}}}", word(&schema["additionalProperties"], all)).into()
+            format!("{{{}}}", type_notation(&schema["additionalProperties"], definitions)).into()
         }
         _ => "any".into(),
     }
 }
 
 #[test]
-fn the_table_has_the_types_of_kubernetes() {
-    let mut all = SchemaGenerator::default();
-    let mut table = format!("{HEAD}{}\n", kinds(&mut all));
-    let types = all.definitions();
+fn type_table_matches_k8s_openapi() {
+    let mut generator = SchemaGenerator::default();
+    let mut table = format!("{HEADER}{}\n", kinds(&mut generator));
+    let types = generator.definitions();
     let old = std::fs::read_to_string(TABLE).unwrap_or_default();
-    let marks = marks(&old);
+    let marks = parse_marks(&old);
     for (name, schema) in types {
         let Some(fields) = schema["properties"].as_object() else { continue };
-        let marks_of = |field| marks.get(&(short(name), field)).copied().unwrap_or_default();
-        table.push_str(short(name));
+        let marks_of = |field| marks.get(&(short_name(name), field)).copied().unwrap_or_default();
+        table.push_str(short_name(name));
         table.push_str(marks_of(""));
         for (field, schema) in fields {
-            let (word, marks) = (word(schema, types), marks_of(field));
+            let (word, marks) = (type_notation(schema, types), marks_of(field));
             write!(table, " {field}:{word}{marks}").expect("writing to a string cannot fail");
         }
         table.push('\n');
@@ -205,6 +204,6 @@ fn the_table_has_the_types_of_kubernetes() {
     if std::env::var_os("PROVA_REWRITE").is_some() {
         std::fs::write(TABLE, &table).expect("the table can be written");
     }
-    let known = std::fs::read_to_string(TABLE).unwrap_or_default();
-    assert!(known == table, "{TABLE} is old: PROVA_REWRITE=1 cargo test -p prova-shapes");
+    let stored = std::fs::read_to_string(TABLE).unwrap_or_default();
+    assert!(stored == table, "{TABLE} is old: PROVA_REWRITE=1 cargo test -p prova-shapes");
 }

@@ -1,23 +1,25 @@
-//! Long tests over many things of a kind use all processors.
+//! A parallel map for long-running tests.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// Does `work` with every item, several at a time; what came of each stands in the order of the items.
-pub(crate) fn each<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
+/// Applies `work` to the items on all CPUs and returns the results in order.
+pub(crate) fn parallel_map<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
     let next = AtomicUsize::new(0);
-    let some = || {
+    let worker = || {
         let mut done = Vec::new();
         loop {
-            let place = next.fetch_add(1, Ordering::Relaxed);
-            let Some(item) = items.get(place) else { return done };
-            done.push((place, work(item)));
+            let index = next.fetch_add(1, Ordering::Relaxed);
+            let Some(item) = items.get(index) else { return done };
+            done.push((index, work(item)));
         }
     };
     let workers = std::thread::available_parallelism().map_or(1, usize::from);
     let mut all: Vec<(usize, R)> = std::thread::scope(|scope| {
-        let all: Vec<_> = (0..workers).map(|_| scope.spawn(some)).collect();
-        all.into_iter().flat_map(|one| one.join().expect("nothing is wrong with any")).collect()
+        let all: Vec<_> = (0..workers).map(|_| scope.spawn(worker)).collect();
+        all.into_iter()
+            .flat_map(|handle| handle.join().expect("nothing is wrong with any"))
+            .collect()
     });
-    all.sort_by_key(|(place, _)| *place);
+    all.sort_by_key(|(index, _)| *index);
     all.into_iter().map(|(_, result)| result).collect()
 }

@@ -1,7 +1,8 @@
-//! Sleeping probes change nothing: a run writes the same objects at the same times as one in which
-//! every probe is played.
+//! Tests that skipping ("sleeping") probes is transparent: a run writes the same objects at the same times as
+//! one that executes every probe.
 //!
-//! `PROVA_RUNS=1000` plays so many random runs, and every built-in scenario. `PROVA_SEED` sets the first seed.
+//! `PROVA_RUNS=1000` sets the number of random runs and enables every built-in scenario. `PROVA_SEED` sets
+//! the first seed.
 
 #![expect(clippy::disallowed_methods, reason = "the environment says how much is played")]
 
@@ -19,18 +20,17 @@ use prova::observe::invalidation_journal::JournalEntry;
 use prova::scenario::source::{InMemorySources, ReadError};
 use prova::scenario::{Overrides, Plan, load};
 
-fn number(name: &str) -> Option<u64> {
+fn env_number(name: &str) -> Option<u64> {
     std::env::var(name).ok()?.parse().ok()
 }
 
-/// What became of a plan.
-struct Played {
+struct RunResult {
     run: Run,
     writes: Vec<(SimTime, ObjectChange)>,
     report: RunReport,
 }
 
-fn play(plan: &Arc<Plan>, is_awake: bool) -> Played {
+fn run_plan(plan: &Arc<Plan>, is_awake: bool) -> RunResult {
     let mut run = Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
     if is_awake {
         run.keep_probes_awake();
@@ -48,7 +48,7 @@ fn play(plan: &Arc<Plan>, is_awake: bool) -> Played {
         position = journal.position();
     }
     let report = run.finish();
-    Played { run, writes, report }
+    RunResult { run, writes, report }
 }
 
 /// Each fact's time, with the times of its causes.
@@ -58,18 +58,18 @@ fn causes(run: &Run) -> Vec<(SimTime, Vec<SimTime>)> {
     facts.iter().map(|(id, fact)| (fact.at, times(id))).collect()
 }
 
-/// Plays a plan with sleeping probes and without, and fails at the first difference.
-fn play_both_ways(plan: &Arc<Plan>, name: &str) -> [Played; 2] {
-    let [asleep, awake] = [false, true].map(|is_awake| play(plan, is_awake));
-    let told = |(at, own): &(SimTime, ObjectChange)| {
-        let json = own.new.as_ref().map(|new| new.to_json().to_string());
-        format!("{at:?} {:?} {:?} {json:?}", own.kind, own.key)
+/// Runs a plan with and without sleeping probes, and fails at the first difference.
+fn run_and_compare(plan: &Arc<Plan>, name: &str) -> [RunResult; 2] {
+    let [asleep, awake] = [false, true].map(|is_awake| run_plan(plan, is_awake));
+    let describe = |(at, change): &(SimTime, ObjectChange)| {
+        let json = change.new.as_ref().map(|new| new.to_json().to_string());
+        format!("{at:?} {:?} {:?} {json:?}", change.kind, change.key)
     };
-    for (one, other) in asleep.writes.iter().zip(&awake.writes) {
-        let is_same = one.0 == other.0
-            && (one.1.revision, &one.1.key, &one.1.new)
-                == (other.1.revision, &other.1.key, &other.1.new);
-        assert!(is_same, "{name}\nasleep: {}\nawake: {}", told(one), told(other));
+    for (left, right) in asleep.writes.iter().zip(&awake.writes) {
+        let is_same = left.0 == right.0
+            && (left.1.revision, &left.1.key, &left.1.new)
+                == (right.1.revision, &right.1.key, &right.1.new);
+        assert!(is_same, "{name}\nasleep: {}\nawake: {}", describe(left), describe(right));
     }
     assert_eq!(asleep.writes.len(), awake.writes.len(), "{name}");
     assert_eq!(asleep.report.outcomes, awake.report.outcomes, "{name}");
@@ -77,25 +77,26 @@ fn play_both_ways(plan: &Arc<Plan>, name: &str) -> [Played; 2] {
     [asleep, awake]
 }
 
-fn plan_of(text: &str) -> Arc<Plan> {
+fn load_plan(text: &str) -> Arc<Plan> {
     let source = |_: &str| Ok::<_, ReadError>(text.to_owned());
     let loaded = load(&["random.ron"], &Overrides::default(), &source);
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{text}\n{:?}", loaded.diagnostics)))
 }
 
-fn failed_probes(played: &Played) -> usize {
-    let events = played.writes.iter().filter(|(_, own)| own.kind == Kind::Event);
-    let events = events.filter_map(|(_, own)| own.new.as_ref()?.as_kind::<Event>());
+fn failed_probes(result: &RunResult) -> usize {
+    let events = result.writes.iter().filter(|(_, change)| change.kind == Kind::Event);
+    let events = events.filter_map(|(_, change)| change.new.as_ref()?.as_kind::<Event>());
     events.filter(|event| event.reason == "Unhealthy").count()
 }
 
 #[test]
 fn random_runs_write_the_same_objects_with_fewer_events() {
-    let (first, runs) = (number("PROVA_SEED").unwrap_or(1), number("PROVA_RUNS").unwrap_or(8));
+    let (first, runs) =
+        (env_number("PROVA_SEED").unwrap_or(1), env_number("PROVA_RUNS").unwrap_or(8));
     let (mut with_sleep, mut without, mut failures) = (0, 0, 0);
     for seed in first..first + runs {
-        let text = random_scenario::text(seed);
-        let [asleep, awake] = play_both_ways(&plan_of(&text), &text);
+        let text = random_scenario::generate(seed);
+        let [asleep, awake] = run_and_compare(&load_plan(&text), &text);
         with_sleep += asleep.report.delivered;
         without += awake.report.delivered;
         failures += failed_probes(&asleep) as u64;
@@ -108,18 +109,18 @@ fn random_runs_write_the_same_objects_with_fewer_events() {
 #[test]
 fn built_in_scenarios_write_the_same_objects() {
     let mut names = common::scenario_names();
-    names.retain(|name| number("PROVA_RUNS").is_some() || name.starts_with("node-shutdown"));
+    names.retain(|name| env_number("PROVA_RUNS").is_some() || name.starts_with("node-shutdown"));
     assert!(!names.is_empty());
     for name in names {
-        let all = play_both_ways(&common::plan(&name), &name);
-        // Not so in random runs: a fault that strikes while a skipped call is under way is its cause.
-        let [one, other] = all.map(|own| causes(&own.run));
-        assert_eq!(one.iter().zip(&other).find(|(one, other)| one != other), None, "{name}");
-        assert_eq!(one.len(), other.len(), "{name}");
+        let all = run_and_compare(&common::plan(&name), &name);
+        // Causes can differ in random runs, where a fault during a skipped call becomes its cause.
+        let [left, right] = all.map(|result| causes(&result.run));
+        assert_eq!(left.iter().zip(&right).find(|(left, right)| left != right), None, "{name}");
+        assert_eq!(left.len(), right.len(), "{name}");
     }
 }
 
-/// Faults that strike the pods of a dump, whose probes have slept since the start.
+/// Faults on the pods of a dump, whose probes have been skipped since the start.
 const FROM_DUMP: &str = r#"(
     title: "dump", until: "5m", cluster: (from: "shop.yaml"),
     steps: [
@@ -139,14 +140,14 @@ fn a_run_from_a_dump_writes_the_same_objects() {
         .with("shop.yaml", include_str!("../../scenarios/dumps/shop.yaml"));
     let loaded = load(&["dump.ron"], &Overrides::default(), &texts);
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
-    let [asleep, awake] = play_both_ways(&Arc::new(plan), FROM_DUMP);
+    let [asleep, awake] = run_and_compare(&Arc::new(plan), FROM_DUMP);
     assert!(asleep.report.delivered < awake.report.delivered);
     assert!(failed_probes(&asleep) > 0);
 }
 
 #[test]
 fn probes_that_succeed_cost_no_events() {
-    let plan = plan_of(&random_scenario::steady());
+    let plan = load_plan(&random_scenario::steady());
     let [asleep, awake] = [false, true].map(|is_awake| {
         let mut run =
             Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");

@@ -1,11 +1,11 @@
-//! Random scenarios: programs with probes of every handler, and whatever can change their answers.
+//! Generates random scenarios with probes of every handler type, and faults that change their results.
 
 use prova::kernel::{Purpose, Slot, Stream};
 use serde_json::{Value, json};
 
 const APPS: usize = 3;
 
-/// Commands of `busybox`: with a file that stays, comes and goes, or comes late; one that waits for a Service.
+/// `busybox` scripts whose file is permanent, intermittent or created late, and one that waits for a Service.
 const SCRIPTS: [&str; 4] = [
     "touch /tmp/ok; nc -lk -p 8080",
     "touch /tmp/ok; sleep 25; rm /tmp/ok; sleep 4; touch /tmp/ok; sleep 70",
@@ -13,8 +13,8 @@ const SCRIPTS: [&str; 4] = [
     "touch /tmp/ok; until nc -z app0 80; do sleep 1; done; sleep 20; rm /tmp/ok; sleep 3600",
 ];
 
-/// Commands of probes: unknown, of a file, of the pod's own ports, of a Service, slow.
-const CHECKS: [&str; 6] = [
+/// An unknown command, checks of a file, local ports and a Service, and a slow command.
+const PROBE_COMMANDS: [&str; 6] = [
     "/app/check",
     "cat /tmp/ok",
     "nc -z localhost 8080",
@@ -23,7 +23,7 @@ const CHECKS: [&str; 6] = [
     "sleep 2",
 ];
 
-/// Faults that end by themselves. `@app`, `@node` and `@for` stand for a random one.
+/// Temporary faults. `@app`, `@node` and `@for` are replaced with random values.
 const FAULTS: [&str; 20] = [
     "hang(of: @app, @for)",
     "hang(of: @app, pods: 1, @for)",
@@ -68,11 +68,11 @@ const STEPS: [&str; 18] = [
     r#"kubectl("delete service app0")"#,
 ];
 
-struct Dice(Stream);
+struct ScenarioRng(Stream);
 
-impl Dice {
-    fn of<T: Clone>(&mut self, all: &[T]) -> T {
-        all[self.0.index(all.len())].clone()
+impl ScenarioRng {
+    fn pick<T: Clone>(&mut self, choices: &[T]) -> T {
+        choices[self.0.index(choices.len())].clone()
     }
 
     fn one_in(&mut self, count: u64) -> bool {
@@ -85,21 +85,21 @@ impl Dice {
             0 | 1 => json!({"httpGet": {"path": "/", "port": port}}),
             2 => json!({"tcpSocket": {"port": port}}),
             3 => json!({"grpc": {"port": port}}),
-            _ => json!({"exec": {"command": ["sh", "-c", self.of(&CHECKS)]}}),
+            _ => json!({"exec": {"command": ["sh", "-c", self.pick(&PROBE_COMMANDS)]}}),
         };
-        probe["periodSeconds"] = self.of(&[1, 1, 2, 2, 3, 10]).into();
-        probe["timeoutSeconds"] = self.of(&[1, 1, 1, 3, 5]).into();
-        probe["initialDelaySeconds"] = self.of(&[0, 0, 3, 12]).into();
-        probe["failureThreshold"] = self.of(&[1, 3, 3, 8]).into();
+        probe["periodSeconds"] = self.pick(&[1, 1, 2, 2, 3, 10]).into();
+        probe["timeoutSeconds"] = self.pick(&[1, 1, 1, 3, 5]).into();
+        probe["initialDelaySeconds"] = self.pick(&[0, 0, 3, 12]).into();
+        probe["failureThreshold"] = self.pick(&[1, 3, 3, 8]).into();
         probe
     }
 
     fn container(&mut self, number: u16) -> Value {
-        let mut own = match self.0.below(12) {
+        let mut container = match self.0.below(12) {
             0..=4 => json!({"image": "shop/web:1"}),
             5 => json!({"image": "shop/slow:1"}),
             6 => json!({"image": "shop/mortal:1"}),
-            7 | 8 => json!({"image": "busybox", "command": ["sh", "-c", self.of(&SCRIPTS)]}),
+            7 | 8 => json!({"image": "busybox", "command": ["sh", "-c", self.pick(&SCRIPTS)]}),
             9 => {
                 json!({"image": "registry.k8s.io/e2e-test-images/agnhost:2.40", "args": ["liveness"]})
             }
@@ -108,34 +108,34 @@ impl Dice {
             }
             _ => json!({"image": "nginx"}),
         };
-        let is_on_80 = own["image"] == "nginx" || own["image"] == "wordpress:6";
+        let is_on_80 = container["image"] == "nginx" || container["image"] == "wordpress:6";
         let port = if is_on_80 { 80 } else { 8080 + number };
-        own["name"] = format!("c{number}").into();
-        own["ports"] = json!([{"containerPort": port}]);
-        own["resources"] =
+        container["name"] = format!("c{number}").into();
+        container["ports"] = json!([{"containerPort": port}]);
+        container["resources"] =
             json!({"requests": {"cpu": "50m"}, "limits": {"cpu": "100m", "memory": "256Mi"}});
-        own["volumeMounts"] = json!([{"name": "settings", "mountPath": "/etc/settings"}]);
+        container["volumeMounts"] = json!([{"name": "settings", "mountPath": "/etc/settings"}]);
         if !self.one_in(6) {
-            own["readinessProbe"] = self.probe(port);
-            own["readinessProbe"]["successThreshold"] = self.of(&[1, 1, 3]).into();
+            container["readinessProbe"] = self.probe(port);
+            container["readinessProbe"]["successThreshold"] = self.pick(&[1, 1, 3]).into();
         }
         if !self.one_in(4) {
-            own["livenessProbe"] = self.probe(port);
+            container["livenessProbe"] = self.probe(port);
         }
         if self.one_in(4) {
-            own["startupProbe"] =
+            container["startupProbe"] =
                 json!({"tcpSocket": {"port": port}, "periodSeconds": 1, "failureThreshold": 20});
         }
         if self.one_in(4) {
-            own["lifecycle"] = json!({"preStop": {"sleep": {"seconds": 4}}});
+            container["lifecycle"] = json!({"preStop": {"sleep": {"seconds": 4}}});
         }
-        own
+        container
     }
 
     fn pod_spec(&mut self) -> Value {
         let mut spec = json!({
             "containers": [self.container(0)],
-            "terminationGracePeriodSeconds": self.of(&[5, 10]),
+            "terminationGracePeriodSeconds": self.pick(&[5, 10]),
             "volumes": [{"name": "settings", "configMap": {"name": "settings"}}],
         });
         let mut second = self.container(1);
@@ -150,15 +150,15 @@ impl Dice {
         spec
     }
 
-    /// Mostly whole seconds, on which probes tick after a pause; some while a probe's call is under way.
+    /// Most steps fall on whole seconds, when probes fire after a pause; some fall during a probe call.
     fn step(&mut self) -> String {
         let any = self.0.below(1_000_000);
-        let micros = self.0.between(25, 130) * 1_000_000 + self.of(&[0, 0, 0, 0, 250, 500, any]);
-        let action = if self.one_in(3) { self.of(&STEPS) } else { self.of(&FAULTS) };
+        let micros = self.0.between(25, 130) * 1_000_000 + self.pick(&[0, 0, 0, 0, 250, 500, any]);
+        let action = if self.one_in(3) { self.pick(&STEPS) } else { self.pick(&FAULTS) };
         let action = action
             .replace("@app", &format!("\"deployment/app{}\"", self.0.index(APPS)))
-            .replace("@node", self.of(&["\"n1\"", "\"n2\""]))
-            .replace("@for", &format!("for: \"{}s\"", self.of(&[1, 2, 5, 12, 30])));
+            .replace("@node", self.pick(&["\"n1\"", "\"n2\""]))
+            .replace("@for", &format!("for: \"{}s\"", self.pick(&[1, 2, 5, 12, 30])));
         format!("(at: \"{micros}us\", do: {action})")
     }
 }
@@ -176,22 +176,21 @@ fn deployment(name: &str, replicas: u64, spec: &Value) -> Value {
     }})
 }
 
-/// The scenario of a seed.
-pub(crate) fn text(seed: u64) -> String {
-    let mut dice = Dice(Stream::new(seed, Slot(0), Purpose::named("scenario")));
+pub(crate) fn generate(seed: u64) -> String {
+    let mut rng = ScenarioRng(Stream::new(seed, Slot(0), Purpose::named("scenario")));
     let mut objects = vec![
         json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "settings"}, "data": {"mode": "a"}}),
         json!({"apiVersion": "v1", "kind": "Service", "metadata": {"name": "app0"},
             "spec": {"selector": {"app": "app0"}, "ports": [{"port": 80, "targetPort": 8080}]}}),
     ];
     for app in 0..APPS {
-        objects.push(deployment(&format!("app{app}"), dice.0.between(1, 3), &dice.pod_spec()));
+        objects.push(deployment(&format!("app{app}"), rng.0.between(1, 3), &rng.pod_spec()));
     }
-    let mut pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "alone"}, "spec": dice.pod_spec()});
-    pod["spec"]["activeDeadlineSeconds"] = dice.0.between(30, 120).into();
+    let mut pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "alone"}, "spec": rng.pod_spec()});
+    pod["spec"]["activeDeadlineSeconds"] = rng.0.between(30, 120).into();
     objects.push(pod);
-    let mut steps: Vec<String> = (0..dice.0.between(6, 16)).map(|_| dice.step()).collect();
-    let mut container = dice.container(0);
+    let mut steps: Vec<String> = (0..rng.0.between(6, 16)).map(|_| rng.step()).collect();
+    let mut container = rng.container(0);
     container["volumeMounts"] = json!([]);
     let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "static"}, "spec": {"containers": [container]}});
     steps.push(format!("(at: \"20s\", do: put_manifest(\"n1\", {}))", inline(&pod)));
@@ -212,11 +211,11 @@ pub(crate) fn text(seed: u64) -> String {
     traffic: [(name: "clients", service: "app0", rate: constant({}), start: "20s")],
     steps: [{}],
 )"#,
-        dice.of(&["1.34", "1.37"]),
-        dice.of(&[0, 10]),
-        dice.of(&[500, 2000]),
+        rng.pick(&["1.34", "1.37"]),
+        rng.pick(&[0, 10]),
+        rng.pick(&[500, 2000]),
         objects.iter().map(inline).collect::<Vec<_>>().join(",\n"),
-        dice.of(&[1, 1, 9]),
+        rng.pick(&[1, 1, 9]),
         steps.join(",\n"),
     )
 }

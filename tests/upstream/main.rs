@@ -17,10 +17,9 @@ mod cases;
 #[path = "../etcd_harness/mod.rs"]
 mod etcd_harness;
 
-use cases::case::Case;
+use cases::case::ConformanceCase;
 
-/// How one file of cases went.
-struct Outcome {
+struct FileResult {
     file: String,
     total: usize,
     /// The ID and the reason of each failed case. `None` if the file has no runner.
@@ -32,20 +31,20 @@ fn main() -> ExitCode {
         |_| Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/conformance"),
         PathBuf::from,
     );
-    // A panic is one failed case with its message, not a wall of text.
+    // Silence the panic hook: a panic is reported as one failed case.
     std::panic::set_hook(Box::new(|_| {}));
     let filters: Vec<String> = std::env::args().skip(1).filter(|a| !a.starts_with('-')).collect();
     match run(&folder, &filters) {
         Ok(outcomes) => report(&outcomes),
-        Err(why) => {
-            println!("cannot run the cases in {}: {why}", folder.display());
+        Err(error) => {
+            println!("cannot run the cases in {}: {error}", folder.display());
             ExitCode::FAILURE
         }
     }
 }
 
-/// Runs every file of the folder that a filter admits, in the order of their names.
-fn run(folder: &Path, filters: &[String]) -> Result<Vec<Outcome>, String> {
+/// Runs the files that match `filters`, in name order.
+fn run(folder: &Path, filters: &[String]) -> Result<Vec<FileResult>, String> {
     let mut outcomes = Vec::new();
     for group in ["k8s", "etcd"] {
         let mut paths: Vec<PathBuf> = match std::fs::read_dir(folder.join(group)) {
@@ -69,26 +68,24 @@ fn run(folder: &Path, filters: &[String]) -> Result<Vec<Outcome>, String> {
     Ok(outcomes)
 }
 
-/// Runs one file.
-fn run_file(file: String, text: &str) -> Result<Outcome, String> {
-    let cases = Case::read_all(text).map_err(|why| format!("{file}: {why}"))?;
+fn run_file(file: String, text: &str) -> Result<FileResult, String> {
+    let cases = ConformanceCase::read_all(text).map_err(|error| format!("{file}: {error}"))?;
     let total = cases.len();
     let runner = cases::RUNNERS.iter().find(|(name, _)| *name == file).map(|(_, run)| *run);
     let failed = runner.map(|runner| {
         cases
             .iter()
             .filter_map(|case| {
-                let why = catch_unwind(AssertUnwindSafe(|| runner(case)))
+                let error = catch_unwind(AssertUnwindSafe(|| runner(case)))
                     .unwrap_or_else(|panic| Err(panic_text(panic.as_ref())))
                     .err()?;
-                Some((case.id().to_owned(), why))
+                Some((case.id().to_owned(), error))
             })
             .collect()
     });
-    Ok(Outcome { file, total, failed })
+    Ok(FileResult { file, total, failed })
 }
 
-/// What a panic said.
 fn panic_text(panic: &(dyn std::any::Any + Send)) -> String {
     let text = panic
         .downcast_ref::<String>()
@@ -98,11 +95,11 @@ fn panic_text(panic: &(dyn std::any::Any + Send)) -> String {
     format!("panicked: {text}")
 }
 
-/// Prints the table, and judges.
-fn report(outcomes: &[Outcome]) -> ExitCode {
+/// Prints the results and returns the exit code.
+fn report(outcomes: &[FileResult]) -> ExitCode {
     let (mut passed_all, mut failed_all, mut not_run) = (0, 0, 0);
     for outcome in outcomes {
-        let Outcome { file, total, failed } = outcome;
+        let FileResult { file, total, failed } = outcome;
         let Some(failed) = failed else {
             println!("{file}: no runner ({total} cases)");
             not_run += total;
@@ -110,8 +107,8 @@ fn report(outcomes: &[Outcome]) -> ExitCode {
         };
         let passed = total - failed.len();
         println!("{file}: {passed}/{total}");
-        for (id, why) in failed {
-            println!("    failed: {id}: {}", shorten(why));
+        for (id, error) in failed {
+            println!("    failed: {id}: {}", shorten(error));
         }
         passed_all += passed;
         failed_all += failed.len();
@@ -120,9 +117,9 @@ fn report(outcomes: &[Outcome]) -> ExitCode {
     if failed_all + not_run == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// One line, not endless.
-fn shorten(why: &str) -> String {
-    let line = why.replace('\n', " ");
+/// Joins the lines and truncates to 400 characters.
+fn shorten(error: &str) -> String {
+    let line = error.replace('\n', " ");
     if line.chars().count() <= 400 {
         line
     } else {

@@ -2,30 +2,30 @@
 
 use serde_json::{Value, json};
 
-/// Stands in every environment variable, argument and Secret.
+/// A marker in every environment variable, argument and Secret, to detect leaks.
 pub(super) const CANARY: &str = "canary-must-never-be-shown";
 
-const WHEN: &str = "2026-05-01T00:00:00Z";
+const TIMESTAMP: &str = "2026-05-01T00:00:00Z";
 
 #[derive(Default)]
 pub(super) struct Dump(Vec<Value>);
 
-/// The fields of `more` replace those of `base`, level by level.
-fn merge(base: &mut Value, more: &Value) {
-    match more.as_object().filter(|_| base.is_object()) {
+/// Recursively merges `overrides` into `base`.
+fn merge(base: &mut Value, overrides: &Value) {
+    match overrides.as_object().filter(|_| base.is_object()) {
         Some(fields) => fields.iter().for_each(|(name, value)| merge(&mut base[name], value)),
-        None => *base = more.clone(),
+        None => *base = overrides.clone(),
     }
 }
 
 fn true_conditions(kinds: &[&str]) -> Value {
     kinds
         .iter()
-        .map(|kind| json!({"type": kind, "status": "True", "lastTransitionTime": WHEN}))
+        .map(|kind| json!({"type": kind, "status": "True", "lastTransitionTime": TIMESTAMP}))
         .collect()
 }
 
-fn owner(object: &Value) -> Value {
+fn owner_references(object: &Value) -> Value {
     let (meta, version) = (&object["metadata"], &object["apiVersion"]);
     json!([{"apiVersion": version, "kind": object["kind"], "name": meta["name"], "uid": meta["uid"], "controller": true}])
 }
@@ -41,7 +41,7 @@ pub(super) fn pod_spec(name: &str, cpu: &str) -> Value {
 
 impl Dump {
     /// Nodes of 4 cores, each with its zone.
-    pub(super) fn of(nodes: &[(&str, &str)]) -> Dump {
+    pub(super) fn with_nodes(nodes: &[(&str, &str)]) -> Dump {
         let mut dump = Dump::default();
         for (name, zone) in nodes {
             let size = json!({"cpu": "4", "memory": "16Gi", "pods": "110"});
@@ -58,19 +58,22 @@ impl Dump {
         dump
     }
 
-    /// An object of the namespace `shop`.
+    /// Adds an object to the namespace `shop`.
     pub(super) fn add(&mut self, (version, kind, name): (&str, &str, &str), rest: Value) -> Value {
         let uid = format!("a0000000-0000-4000-8000-{:012}", self.0.len());
         let mut object = json!({"apiVersion": version, "kind": kind, "metadata": {
-            "name": name, "namespace": "shop", "uid": uid, "resourceVersion": "7", "generation": 1, "creationTimestamp": WHEN,
+            "name": name, "namespace": "shop", "uid": uid, "resourceVersion": "7", "generation": 1, "creationTimestamp": TIMESTAMP,
         }});
         merge(&mut object, &rest);
         self.0.push(object.clone());
         object
     }
 
-    pub(super) fn change(&mut self, name: &str, more: &Value) {
-        merge(self.0.iter_mut().find(|own| own["metadata"]["name"] == name).unwrap(), more);
+    pub(super) fn patch(&mut self, name: &str, overrides: &Value) {
+        merge(
+            self.0.iter_mut().find(|object| object["metadata"]["name"] == name).unwrap(),
+            overrides,
+        );
     }
 
     pub(super) fn pod(&mut self, (name, node): (&str, &str), spec: &Value, metadata: Value) {
@@ -81,10 +84,10 @@ impl Dump {
             &json!({"nodeName": node, "tolerations": [tolerates("not-ready"), tolerates("unreachable")]}),
         );
         let status = json!({
-            "phase": "Running", "podIP": format!("10.128.0.{}", self.0.len()), "startTime": WHEN,
+            "phase": "Running", "podIP": format!("10.128.0.{}", self.0.len()), "startTime": TIMESTAMP,
             "conditions": true_conditions(&["Initialized", "Ready", "ContainersReady", "PodScheduled"]),
             "containerStatuses": [{"name": "app", "ready": true, "started": true, "restartCount": 0,
-                "image": spec["containers"][0]["image"], "state": {"running": {"startedAt": WHEN}}}],
+                "image": spec["containers"][0]["image"], "state": {"running": {"startedAt": TIMESTAMP}}}],
         });
         self.add(
             ("v1", "Pod", name),
@@ -93,9 +96,14 @@ impl Dump {
     }
 
     /// A Deployment with a Service, and a pod on each of these nodes.
-    pub(super) fn deployment(&mut self, (name, cpu): (&str, &str), nodes: &[&str], more: &Value) {
+    pub(super) fn deployment(
+        &mut self,
+        (name, cpu): (&str, &str),
+        nodes: &[&str],
+        overrides: &Value,
+    ) {
         let mut spec = pod_spec(name, cpu);
-        merge(&mut spec, more);
+        merge(&mut spec, overrides);
         let (count, labels) = (nodes.len(), json!({"app": name, "pod-template-hash": "h"}));
         let workload = |labels: &Value, metadata: Value| {
             json!({
@@ -106,11 +114,11 @@ impl Dump {
         };
         let top =
             self.add(("apps/v1", "Deployment", name), workload(&json!({"app": name}), json!({})));
-        let metadata = json!({"labels": labels, "ownerReferences": owner(&top)});
+        let metadata = json!({"labels": labels, "ownerReferences": owner_references(&top)});
         let set =
             self.add(("apps/v1", "ReplicaSet", &format!("{name}-h")), workload(&labels, metadata));
         for (number, node) in nodes.iter().enumerate() {
-            let metadata = json!({"labels": labels, "ownerReferences": owner(&set)});
+            let metadata = json!({"labels": labels, "ownerReferences": owner_references(&set)});
             self.pod((&format!("{name}-h-{number}"), node), &spec, metadata);
         }
         let spec = json!({"clusterIP": format!("10.96.1.{}", self.0.len()), "selector": {"app": name},
@@ -124,17 +132,17 @@ impl Dump {
         let template = json!({"metadata": {"labels": labels}, "spec": spec});
         let rest = json!({"spec": {"selector": {"matchLabels": labels}, "template": template}});
         let set = self.add(("apps/v1", "DaemonSet", name), rest);
-        let metadata = json!({"labels": labels, "ownerReferences": owner(&set)});
+        let metadata = json!({"labels": labels, "ownerReferences": owner_references(&set)});
         self.pod((&format!("{name}-0"), node), &spec, metadata);
         let spec = json!({"clusterIP": "10.96.2.1", "selector": labels, "ports": [{"port": 8080}]});
         self.add(("v1", "Service", name), json!({ "spec": spec }));
     }
 
-    pub(super) fn crashes(&mut self, pod: &str) {
+    pub(super) fn set_crash_looping(&mut self, pod: &str) {
         let containers = json!([{"name": "app", "ready": false, "restartCount": 9, "image": "shop/bad:1",
             "state": {"waiting": {"reason": "CrashLoopBackOff"}}, "lastState": {"terminated": {"exitCode": 1}}}]);
         let conditions = json!([{"type": "Ready", "status": "False"}]);
-        self.change(
+        self.patch(
             pod,
             &json!({"status": {"containerStatuses": containers, "conditions": conditions}}),
         );
@@ -152,19 +160,19 @@ impl Dump {
 }
 
 /// Six old nodes, each with a large pod under a budget, and only two new ones.
-pub(super) fn upgrade() -> Dump {
+pub(super) fn upgrade_cluster() -> Dump {
     let old = ["old-1", "old-2", "old-3", "old-4", "old-5", "old-6"];
     let nodes: Vec<(&str, &str)> =
         old.iter().chain(&["new-1", "new-2"]).map(|name| (*name, "a")).collect();
-    let mut dump = Dump::of(&nodes);
+    let mut dump = Dump::with_nodes(&nodes);
     dump.deployment(("checkout", "2500m"), &old, &json!({}));
     dump.budget("checkout", json!({"maxUnavailable": 1}));
     dump
 }
 
 /// Three zones. `payments` and `search` run in one of them, to which `payments` is tied; `web` must spread.
-pub(super) fn zones() -> Dump {
-    let mut dump = Dump::of(&[("a-1", "a"), ("b-1", "b"), ("b-2", "b"), ("c-1", "c")]);
+pub(super) fn three_zone_cluster() -> Dump {
+    let mut dump = Dump::with_nodes(&[("a-1", "a"), ("b-1", "b"), ("b-2", "b"), ("c-1", "c")]);
     dump.deployment(("payments", "1"), &["b-1", "b-2"], &json!({"nodeSelector": {"pool": "b"}}));
     dump.deployment(("search", "500m"), &["b-1", "b-2"], &json!({}));
     let rule = json!({"maxSkew": 1, "topologyKey": "topology.kubernetes.io/zone", "whenUnsatisfiable": "DoNotSchedule",
@@ -178,8 +186,8 @@ pub(super) fn zones() -> Dump {
 }
 
 /// Two nodes with two pods of `web`, whose autoscaler measures half of its target.
-pub(super) fn pair() -> Dump {
-    let mut dump = Dump::of(&[("n-1", "a"), ("n-2", "a")]);
+pub(super) fn two_node_cluster() -> Dump {
+    let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a")]);
     dump.deployment(("web", "500m"), &["n-1", "n-2"], &json!({}));
     let cpu = |field: &str, value: Value| json!([{"type": "Resource", "resource": {"name": "cpu", field: value}}]);
     dump.add(("autoscaling/v2", "HorizontalPodAutoscaler", "web-scaler"), json!({

@@ -4,15 +4,14 @@ use std::path::PathBuf;
 
 use serde_json::json;
 
-use super::dumps::{CANARY, Dump, pair, pod_spec};
-use super::{english, place_with};
+use super::dumps::{CANARY, Dump, pod_spec, two_node_cluster};
+use super::{dir_with_dump, run_in_english};
 use crate::{code, err, out, prova};
 
 #[test]
-fn the_whole_report_is_turkish_and_the_same_on_any_number_of_threads() {
-    let place = place_with("whole", &pair());
-    let report =
-        |threads| prova(&["ask", "dump.json", "--seeds", "1", "--threads", threads], &place);
+fn full_report_is_turkish_and_independent_of_thread_count() {
+    let dir = dir_with_dump("whole", &two_node_cluster());
+    let report = |threads| prova(&["ask", "dump.json", "--seeds", "1", "--threads", threads], &dir);
     let one = report("1");
     assert_eq!((code(&one), out(&one)), (1, out(&report("3"))), "{}", err(&one));
     for part in [
@@ -28,45 +27,43 @@ fn the_whole_report_is_turkish_and_the_same_on_any_number_of_threads() {
 }
 
 #[test]
-fn names_from_the_dump_stay_text_in_every_format() {
+fn names_from_the_dump_are_escaped_in_every_format() {
     let zone = "<b>|*x*\"\u{1b}[1m\n# @all";
-    let mut dump = Dump::of(&[("n-1", zone), ("n-2", "a")]);
+    let mut dump = Dump::with_nodes(&[("n-1", zone), ("n-2", "a")]);
     dump.pod(("alone", "n-1"), &pod_spec("alone", "1"), json!({}));
-    let place = place_with("names", &dump);
-    let words = ["ask", "dump.json", "lose-zone", zone, "--seeds", "1", "--lang", "en"];
-    let markdown = prova(
-        &[&words[..], &["--markdown", "--junit", "r.xml", "--keep", "kept"]].concat(),
-        &place,
-    );
+    let dir = dir_with_dump("names", &dump);
+    let args = ["ask", "dump.json", "lose-zone", zone, "--seeds", "1", "--lang", "en"];
+    let markdown =
+        prova(&[&args[..], &["--markdown", "--junit", "r.xml", "--keep", "kept"]].concat(), &dir);
     assert_eq!(code(&markdown), 1, "{}", err(&markdown));
     let escaped = r#"&lt;b&gt;\|\*x\*"\u001b\[1m #<!-- --> @<!-- -->all"#;
     assert!(out(&markdown).contains(escaped), "{}", out(&markdown));
-    let xml = std::fs::read_to_string(place.join("r.xml")).unwrap();
+    let xml = std::fs::read_to_string(dir.join("r.xml")).unwrap();
     assert!(xml.contains(r#"name="lose-zone &lt;b&gt;|*x*&quot;\u001b[1m&#10;# @all""#), "{xml}");
     assert!(
         xml.contains(r#"failures="1""#) && !format!("{xml}{}", out(&markdown)).contains(CANARY)
     );
-    let text = out(&prova(&words, &place));
+    let text = out(&prova(&args, &dir));
     assert!(!text.contains('\u{1b}') && !text.contains("\n# @all"), "{text}");
-    assert_eq!(code(&english("run kept/lose-zone-b-x-1m-all.ron -q", &place)), 1);
+    assert_eq!(code(&run_in_english("run kept/lose-zone-b-x-1m-all.ron -q", &dir)), 1);
 }
 
 #[test]
 fn no_input_is_copied_and_no_foreign_file_is_overwritten() {
-    let place = place_with("piped", &pair());
+    let dir = dir_with_dump("piped", &two_node_cluster());
     let mut command = crate::program::command();
-    command.args("ask - remove-nodes --keep kept".split(' ')).current_dir(&place);
-    let piped = command.stdin(std::fs::File::open(place.join("dump.json")).unwrap()).output();
-    assert!(code(&piped.unwrap()) == 2 && !place.join("kept").exists());
-    std::fs::create_dir(place.join("kept")).unwrap();
-    std::fs::write(place.join("kept/remove-nodes.ron"), "mine").unwrap();
-    assert_eq!(code(&english("ask dump.json remove-nodes --keep kept", &place)), 6);
-    assert_eq!(std::fs::read_to_string(place.join("kept/remove-nodes.ron")).unwrap(), "mine");
+    command.args("ask - remove-nodes --keep kept".split(' ')).current_dir(&dir);
+    let piped = command.stdin(std::fs::File::open(dir.join("dump.json")).unwrap()).output();
+    assert!(code(&piped.unwrap()) == 2 && !dir.join("kept").exists());
+    std::fs::create_dir(dir.join("kept")).unwrap();
+    std::fs::write(dir.join("kept/remove-nodes.ron"), "mine").unwrap();
+    assert_eq!(code(&run_in_english("ask dump.json remove-nodes --keep kept", &dir)), 6);
+    assert_eq!(std::fs::read_to_string(dir.join("kept/remove-nodes.ron")).unwrap(), "mine");
 }
 
 #[test]
-fn errors_in_the_manifests_of_fits_show_their_place_and_no_value() {
-    let place = place_with("values", &pair());
+fn fits_errors_show_the_location_but_not_the_value() {
+    let dir = dir_with_dump("values", &two_node_cluster());
     let pod = |env: &str| {
         format!(
             "apiVersion: v1\nkind: Pod\nmetadata: {{name: a}}\nspec:\n  containers:\n  - {{name: a, image: a, env: [{env}]}}\n"
@@ -77,21 +74,26 @@ fn errors_in_the_manifests_of_fits_show_their_place_and_no_value() {
         (pod(&format!("{{name: A, value: \"{CANARY}}}")), CANARY, ""),
         (pod("{name: A, value: 918273645}"), "918273645", ""),
     ] {
-        std::fs::write(place.join("new.yaml"), text).unwrap();
-        let output = english("ask dump.json fits new.yaml", &place);
-        let said = out(&output) + &err(&output);
-        assert!(code(&output) == 3 && said.contains("new.yaml:") && said.contains(shown), "{said}");
-        assert!(!said.contains(secret), "{said}");
+        std::fs::write(dir.join("new.yaml"), text).unwrap();
+        let output = run_in_english("ask dump.json fits new.yaml", &dir);
+        let printed = out(&output) + &err(&output);
+        assert!(
+            code(&output) == 3 && printed.contains("new.yaml:") && printed.contains(shown),
+            "{printed}"
+        );
+        assert!(!printed.contains(secret), "{printed}");
     }
 }
 
 #[test]
-fn the_whole_report_drains_a_pool_that_has_a_successor() {
-    let mut dump = Dump::of(&[("old-1", "a"), ("old-2", "a"), ("new-1", "a")]);
+fn full_report_drains_a_pool_that_has_a_replacement() {
+    let mut dump = Dump::with_nodes(&[("old-1", "a"), ("old-2", "a"), ("new-1", "a")]);
     dump.deployment(("web", "3"), &["old-1", "old-2"], &json!({}));
-    dump.change("new-1", &json!({"metadata": {"creationTimestamp": "2026-05-02T00:00:00Z"}}));
-    let text =
-        out(&english("ask dump.json --seeds 1 --node-time 5s -q", &place_with("pool", &dump)));
+    dump.patch("new-1", &json!({"metadata": {"creationTimestamp": "2026-05-02T00:00:00Z"}}));
+    let text = out(&run_in_english(
+        "ask dump.json --seeds 1 --node-time 5s -q",
+        &dir_with_dump("pool", &dump),
+    ));
     for part in
         ["of pool=old for good, one after the other? No.", "in place, one after the other? Yes."]
     {
@@ -100,18 +102,18 @@ fn the_whole_report_drains_a_pool_that_has_a_successor() {
 }
 
 #[test]
-fn bad_input_gets_an_error_with_its_place_or_a_way_out() {
-    let place = place_with("errors", &pair());
+fn bad_input_is_reported_with_a_location_or_hint() {
+    let dir = dir_with_dump("errors", &two_node_cluster());
     let shop = include_str!("../../../scenarios/dumps/shop.yaml");
-    let whole = pair().text();
+    let whole = two_node_cluster().text();
     for (name, text) in [
         ("cut.json", &whole[..whole.rfind(CANARY).unwrap() + CANARY.len()]),
         ("cut.yaml", &shop[..shop.rfind("- apiVersion").unwrap()]),
         ("foreign.yaml", &format!("password: {CANARY}\n")),
-        ("nodes.json", &Dump::of(&[("n-1", "a")]).text()),
+        ("nodes.json", &Dump::with_nodes(&[("n-1", "a")]).text()),
     ] {
-        std::fs::write(place.join(name), text).unwrap();
-        let output = english(&format!("ask {name}"), &place);
+        std::fs::write(dir.join(name), text).unwrap();
+        let output = run_in_english(&format!("ask {name}"), &dir);
         assert_eq!(code(&output), 3, "{name}: {}", err(&output));
         assert!(
             err(&output).contains(&format!("{name}:")) && !err(&output).contains(CANARY),
@@ -119,7 +121,7 @@ fn bad_input_gets_an_error_with_its_place_or_a_way_out() {
             err(&output)
         );
     }
-    for (words, hint) in [
+    for (args, hint) in [
         ("lose-nod", "lose-node"),
         ("lose-node n-9", "n-1"),
         ("rollout web", "shop/web"),
@@ -128,8 +130,8 @@ fn bad_input_gets_an_error_with_its_place_or_a_way_out() {
         ("lose-zone --in-place", "drain-all"),
         ("drain-all --selector pool=none", "pool=none"),
     ] {
-        let output = english(&format!("ask dump.json {words}"), &place);
-        assert!(code(&output) == 2 && err(&output).contains(hint), "{words}: {}", err(&output));
+        let output = run_in_english(&format!("ask dump.json {args}"), &dir);
+        assert!(code(&output) == 2 && err(&output).contains(hint), "{args}: {}", err(&output));
     }
 }
 
@@ -155,20 +157,20 @@ fn manual_samples_of_ask_are_real_output() {
 }
 
 #[test]
-fn the_recipe_of_the_manual_fails_a_change_that_cannot_be_placed() {
+fn documented_ci_recipe_fails_for_an_unschedulable_change() {
     let page = include_str!("../../../book/manual/ask.md");
     let line = page
         .lines()
         .find_map(|line| line.trim().strip_prefix("prova ask cluster.yaml fits deploy/"))
         .unwrap();
-    let words = format!("ask dump.json fits deploy/{} --seeds 1", line.split(" >").next().unwrap());
-    let place = place_with("recipe", &pair());
-    std::fs::create_dir(place.join("deploy")).unwrap();
+    let args = format!("ask dump.json fits deploy/{} --seeds 1", line.split(" >").next().unwrap());
+    let dir = dir_with_dump("recipe", &two_node_cluster());
+    std::fs::create_dir(dir.join("deploy")).unwrap();
     for (cpu, exit) in [("1", 0), ("9", 1)] {
-        super::write_deployment(&place.join("deploy"), (2, cpu), "");
-        let output = prova(&words.split(' ').collect::<Vec<_>>(), &place);
+        super::write_deployment(&dir.join("deploy"), (2, cpu), "");
+        let output = prova(&args.split(' ').collect::<Vec<_>>(), &dir);
         assert_eq!(code(&output), exit, "{}{}", out(&output), err(&output));
-        let xml = std::fs::read_to_string(place.join("fits.xml")).unwrap();
+        let xml = std::fs::read_to_string(dir.join("fits.xml")).unwrap();
         assert!(
             xml.contains(&format!("failures=\"{exit}\"")) && out(&output).starts_with("## "),
             "{xml}"

@@ -5,43 +5,44 @@ use std::path::PathBuf;
 use serde_json::{Value, json};
 
 use crate::{code, err, folder, out, prova};
-use dumps::{CANARY, Dump, pair, pod_spec, upgrade, zones};
+use dumps::{CANARY, Dump, pod_spec, three_zone_cluster, two_node_cluster, upgrade_cluster};
 
 mod dumps;
 mod formats;
 
-fn place_with(name: &str, dump: &Dump) -> PathBuf {
+fn dir_with_dump(name: &str, dump: &Dump) -> PathBuf {
     let name = format!("ask-{name}");
     std::fs::remove_dir_all(folder(&name)).unwrap();
-    crate::with(&name, "dump.json", &dump.text())
+    crate::dir_with_file(&name, "dump.json", &dump.text())
 }
 
-fn english(line: &str, place: &PathBuf) -> std::process::Output {
-    prova(&line.split(' ').chain(["--lang", "en"]).collect::<Vec<_>>(), place)
+fn run_in_english(line: &str, dir: &PathBuf) -> std::process::Output {
+    prova(&line.split(' ').chain(["--lang", "en"]).collect::<Vec<_>>(), dir)
 }
 
-/// The first answer, once `prova run` has given its kept scenario the same verdict, and has passed the
-/// one with its change.
-fn ask(question: &str, status: &str, place: &PathBuf) -> Value {
+/// Returns the first answer. Asserts that `prova run` gives the saved scenario the same verdict, and passes
+/// the scenario with the suggested change.
+fn ask(question: &str, status: &str, dir: &PathBuf) -> Value {
     let exit = ["passed", "failed", "inconclusive"]
         .iter()
         .zip([0, 1, 7])
-        .find(|own| *own.0 == status)
+        .find(|pair| *pair.0 == status)
         .unwrap()
         .1;
-    let output = english(&format!("ask dump.json {question} --seeds 1 --json --keep kept"), place);
+    let output =
+        run_in_english(&format!("ask dump.json {question} --seeds 1 --json --keep kept"), dir);
     assert_eq!(code(&output), exit, "{}{}", out(&output), err(&output));
     let report: Value = serde_json::from_str(&out(&output)).unwrap();
     let answer = report["answers"][0].clone();
     assert_eq!(answer["status"], status, "{answer:#}");
-    let mut shown = out(&output) + &err(&output);
+    let mut printed = out(&output) + &err(&output);
     for (file, exit) in [(&answer["scenario"], exit), (&answer["change"]["scenario"], 0)] {
         let Some(file) = file.as_str() else { continue };
-        let run = english(&format!("run {file} -q"), place);
+        let run = run_in_english(&format!("run {file} -q"), dir);
         assert_eq!(code(&run), exit, "{file}: {}{}", out(&run), err(&run));
-        shown.extend([out(&run), std::fs::read_to_string(place.join(file)).unwrap()]);
+        printed.extend([out(&run), std::fs::read_to_string(dir.join(file)).unwrap()]);
     }
-    assert!(answer["scenario"].is_string() && !shown.contains(CANARY), "{shown}");
+    assert!(answer["scenario"].is_string() && !printed.contains(CANARY), "{printed}");
     answer
 }
 
@@ -55,20 +56,21 @@ fn changes(answer: &Value) -> Vec<&str> {
         .as_array()
         .unwrap()
         .iter()
-        .map(|own| own["text"].as_str().unwrap())
+        .map(|change| change["text"].as_str().unwrap())
         .collect()
 }
 
 fn workload<'a>(answer: &'a Value, name: &str) -> &'a Value {
     let mut all = answer["workloads"].as_array().unwrap().iter();
-    all.find(|own| own["object"] == name).unwrap_or_else(|| panic!("no {name} in {answer:#}"))
+    all.find(|workload| workload["object"] == name)
+        .unwrap_or_else(|| panic!("no {name} in {answer:#}"))
 }
 
-fn assert_says(text: &Value, part: &str) {
+fn assert_contains(text: &Value, part: &str) {
     assert!(text.to_string().contains(part), "no `{part}` in {text:#}");
 }
 
-fn write_deployment(place: &std::path::Path, (replicas, cpu): (u32, &str), more: &str) {
+fn write_deployment(dir: &std::path::Path, (replicas, cpu): (u32, &str), more: &str) {
     let labels = json!({"app": "new"});
     let mut spec = pod_spec("new", cpu);
     spec["containers"][0]["envFrom"] = json!([{"secretRef": {"name": "not-in-the-dump"}}]);
@@ -77,192 +79,197 @@ fn write_deployment(place: &std::path::Path, (replicas, cpu): (u32, &str), more:
     }
     let deployment = json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "new", "namespace": "shop"},
         "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": spec}}});
-    std::fs::write(place.join("new.yaml"), format!("{more}---\n{deployment}\n")).unwrap();
+    std::fs::write(dir.join("new.yaml"), format!("{more}---\n{deployment}\n")).unwrap();
 }
 
 #[test]
-fn a_budget_blocks_the_fourth_drain_and_four_more_nodes_help() {
-    let answer = ask("drain-all --selector pool=old", "failed", &place_with("drain", &upgrade()));
+fn pdb_blocks_the_fourth_drain_and_four_more_nodes_are_suggested() {
+    let answer =
+        ask("drain-all --selector pool=old", "failed", &dir_with_dump("drain", &upgrade_cluster()));
     assert_eq!(answer["first_break"]["object"], "node/old-4");
-    assert_says(&answer["first_break"]["text"], "shop/checkout");
-    assert_says(&answer["first_break"]["cause"], "Insufficient cpu");
+    assert_contains(&answer["first_break"]["text"], "shop/checkout");
+    assert_contains(&answer["first_break"]["cause"], "Insufficient cpu");
     assert_eq!(changes(&answer), ["add 4 nodes like new-1"]);
-    assert_says(&answer["change"]["with_fewer_nodes"], "3 nodes are too few: It takes");
-    assert_says(&answer["change"]["with_fewer_nodes"], "deployment/shop/checkout 5/6");
+    assert_contains(&answer["change"]["with_fewer_nodes"], "3 nodes are too few: It takes");
+    assert_contains(&answer["change"]["with_fewer_nodes"], "deployment/shop/checkout 5/6");
 }
 
 #[test]
-fn the_same_upgrade_in_place_finishes() {
+fn in_place_upgrade_finishes() {
     let answer = ask(
         "drain-all --selector pool=old --in-place --node-time 5s",
         "passed",
-        &place_with("in-place", &upgrade()),
+        &dir_with_dump("in-place", &upgrade_cluster()),
     );
     assert_eq!(answer["measure"]["name"], "duration_seconds");
 }
 
 #[test]
-fn a_lost_zone_tells_what_stays_down_what_returns_and_what_stays_short() {
-    let answer = ask("lose-zone b", "failed", &place_with("zone", &zones()));
+fn lose_zone_reports_down_interrupted_and_degraded_workloads() {
+    let answer = ask("lose-zone b", "failed", &dir_with_dump("zone", &three_zone_cluster()));
     let [payments, search, web] = ["payments", "search", "web"]
         .map(|name| workload(&answer, &format!("deployment/shop/{name}")));
     assert_eq!(
         [&payments["state"], &search["state"], &web["state"]],
         ["down", "interrupted", "short"]
     );
-    assert_says(&payments["text"], "the pod needs pool=b");
+    assert_contains(&payments["text"], "the pod needs pool=b");
     assert!((340..380).contains(&search["down_seconds"].as_u64().unwrap()), "{search}");
-    assert_says(&web["text"], "DoNotSchedule");
+    assert_contains(&web["text"], "DoNotSchedule");
     assert!(changes(&answer).contains(&"add 1 node like b-1, but in zone a"), "{answer:#}");
 }
 
 #[test]
-fn the_worst_node_comes_first_and_a_second_replica_helps() {
-    let mut dump = Dump::of(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
+fn lose_node_reports_the_worst_node_and_suggests_a_second_replica() {
+    let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
     dump.deployment(("web", "500m"), &["n-1", "n-2", "n-3"], &json!({}));
     dump.deployment(("db", "500m"), &["n-3"], &json!({}));
-    let place = place_with("node", &dump);
-    let answer = ask("lose-node", "failed", &place);
+    let dir = dir_with_dump("node", &dump);
+    let answer = ask("lose-node", "failed", &dir);
     assert_eq!(answer["arguments"], json!(["n-3"]));
     assert_eq!(changes(&answer), ["scale deployment/shop/db to 2 replicas"]);
     assert!(
-        place.join("kept/lose-node-n-1.ron").exists()
-            && !place.join("kept/lose-node-n-2.ron").exists()
+        dir.join("kept/lose-node-n-1.ron").exists() && !dir.join("kept/lose-node-n-2.ron").exists()
     );
-    let frame = |more: &str| out(&english(&format!("frame kept/lose-node-n-3.ron{more}"), &place));
+    let frame =
+        |more: &str| out(&run_in_english(&format!("frame kept/lose-node-n-3.ron{more}"), &dir));
     assert_eq!(frame(""), frame(&format!(" --at {}s", answer["first_break"]["scenario_seconds"])));
     assert_ne!(frame(""), frame(" --at 0s"));
 }
 
 #[test]
-fn losing_the_only_control_plane_node_is_no_yes() {
-    let mut dump = pair();
-    dump.change(
+fn losing_the_only_control_plane_node_fails() {
+    let mut dump = two_node_cluster();
+    dump.patch(
         "n-1",
         &json!({"metadata": {"labels": {"node-role.kubernetes.io/control-plane": ""}}}),
     );
-    let answer = ask("lose-node n-1", "failed", &place_with("plane", &dump));
-    assert_says(&answer["summary"], "The control plane stops");
+    let answer = ask("lose-node n-1", "failed", &dir_with_dump("plane", &dump));
+    assert_contains(&answer["summary"], "The control plane stops");
     assert_eq!(answer["change"]["state"], "none-found");
 }
 
 #[test]
-fn a_quota_that_refuses_pods_is_named_and_raised() {
-    let mut dump = pair();
+fn fits_reports_an_exceeded_quota_and_suggests_raising_it() {
+    let mut dump = two_node_cluster();
     let hard = json!({"requests.cpu": "2"});
     let quota =
         json!({"spec": {"hard": hard}, "status": {"hard": hard, "used": {"requests.cpu": "1"}}});
     dump.add(("v1", "ResourceQuota", "team"), quota);
-    let place = place_with("quota", &dump);
-    write_deployment(&place, (3, "1"), "");
-    let answer = ask("fits new.yaml", "failed", &place);
-    assert_says(&answer["first_break"]["cause"], "exceeded quota: team");
+    let dir = dir_with_dump("quota", &dump);
+    write_deployment(&dir, (3, "1"), "");
+    let answer = ask("fits new.yaml", "failed", &dir);
+    assert_contains(&answer["first_break"]["cause"], "exceeded quota: team");
     assert_eq!(changes(&answer), ["raise requests.cpu of quota shop/team to 4"]);
 }
 
 #[test]
-fn what_fits_gets_its_headroom_and_what_preempts_its_victims() {
-    let place = place_with("fits", &pair());
+fn fits_reports_headroom_or_preemption_victims() {
+    let dir = dir_with_dump("fits", &two_node_cluster());
     let monitor = "apiVersion: example.com/v1\nkind: Monitor\nmetadata: {name: new, namespace: shop}\nspec: {path: /}\n";
-    write_deployment(&place, (2, "1"), monitor);
-    assert_says(&ask("fits new.yaml", "passed", &place)["notes"], "4 more replicas would fit");
+    write_deployment(&dir, (2, "1"), monitor);
+    assert_contains(&ask("fits new.yaml", "passed", &dir)["notes"], "4 more replicas would fit");
     write_deployment(
-        &place,
+        &dir,
         (2, "4"),
         "apiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\nmetadata: {name: high}\nvalue: 9\n",
     );
-    let answer = ask("fits new.yaml", "failed", &place);
-    assert_says(&answer["summary"], "It preempts pods of deployment/shop/web");
+    let answer = ask("fits new.yaml", "failed", &dir);
+    assert_contains(&answer["summary"], "It preempts pods of deployment/shop/web");
     assert_eq!(changes(&answer), ["add 1 node like n-1"]);
 }
 
 #[test]
 fn a_cron_job_fits_if_the_pod_of_one_run_is_scheduled() {
-    let place = place_with("job", &pair());
+    let dir = dir_with_dump("job", &two_node_cluster());
     for (cpu, status) in [("1", "passed"), ("9", "failed")] {
         let mut spec = pod_spec("report", cpu);
         spec["restartPolicy"] = "Never".into();
         let job = json!({"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "report", "namespace": "shop"},
             "spec": {"schedule": "0 3 1 7 *", "jobTemplate": {"spec": {"template": {"spec": spec}}}}});
-        std::fs::write(place.join("job.json"), job.to_string()).unwrap();
-        ask("fits job.json", status, &place);
+        std::fs::write(dir.join("job.json"), job.to_string()).unwrap();
+        ask("fits job.json", status, &dir);
     }
 }
 
 #[test]
 fn a_rollout_loses_requests_until_it_has_a_pre_stop_sleep() {
-    let answer = ask("rollout shop/web", "failed", &place_with("rollout", &pair()));
+    let answer = ask("rollout shop/web", "failed", &dir_with_dump("rollout", &two_node_cluster()));
     assert_eq!(answer["first_break"]["object"], "service/shop/web");
     assert_eq!(changes(&answer), ["give deployment/shop/web a preStop hook that sleeps for 5 s"]);
 }
 
 #[test]
-fn a_spike_is_met_up_to_max_replicas() {
-    let place = place_with("spike", &pair());
-    assert_says(&ask("spike shop/web 4", "passed", &place)["summary"], "from 2 to 4 pods");
-    let answer = ask("spike shop/web 6", "failed", &place);
-    assert_says(&answer["first_break"]["cause"], "maxReplicas 4");
+fn spike_scales_up_to_max_replicas() {
+    let dir = dir_with_dump("spike", &two_node_cluster());
+    assert_contains(&ask("spike shop/web 4", "passed", &dir)["summary"], "from 2 to 4 pods");
+    let answer = ask("spike shop/web 6", "failed", &dir);
+    assert_contains(&answer["first_break"]["cause"], "maxReplicas 4");
     assert_eq!(changes(&answer), ["raise maxReplicas of autoscaler shop/web-scaler to 6"]);
 }
 
 #[test]
 fn a_spike_waits_for_the_nodes_of_an_autoscaler() {
-    let mut dump = pair();
-    dump.change("web-scaler", &json!({"spec": {"maxReplicas": 40}}));
-    let answer = ask("spike shop/web 20 --autoscale 2", "passed", &place_with("autoscale", &dump));
+    let mut dump = two_node_cluster();
+    dump.patch("web-scaler", &json!({"spec": {"maxReplicas": 40}}));
+    let answer =
+        ask("spike shop/web 20 --autoscale 2", "passed", &dir_with_dump("autoscale", &dump));
     assert!(answer["measure"]["value"].as_u64().unwrap() > 90, "a node boots in 90 s: {answer:#}");
 }
 
 #[test]
-fn a_node_can_go_unless_a_budget_holds_its_pod() {
-    let mut dump = pair();
-    let answer = ask("remove-nodes", "passed", &place_with("remove", &dump));
+fn node_is_removable_unless_a_pdb_blocks_eviction() {
+    let mut dump = two_node_cluster();
+    let answer = ask("remove-nodes", "passed", &dir_with_dump("remove", &dump));
     assert_eq!(workload(&answer, "deployment/shop/web")["text"], "1 pod: n-1 → n-2");
     dump.budget("web", json!({"minAvailable": 2}));
-    let answer = ask("remove-nodes", "failed", &place_with("remove", &dump));
+    let answer = ask("remove-nodes", "failed", &dir_with_dump("remove", &dump));
     assert_eq!(changes(&answer), ["set budget shop/web to maxUnavailable: 1"]);
 }
 
 #[test]
-fn what_is_not_simulated_and_could_turn_the_answer_makes_it_inconclusive() {
-    let mut dump = pair();
+fn relevant_unsimulated_objects_make_the_answer_inconclusive() {
+    let mut dump = two_node_cluster();
     let operator = json!([{"apiVersion": "example.com/v1", "kind": "Database", "name": "db", "controller": true,
         "uid": "b0000000-0000-4000-8000-000000000001"}]);
     dump.pod(("db-1", "n-1"), &pod_spec("db", "1"), json!({ "ownerReferences": operator }));
-    dump.change("n-2", &json!({"metadata": {"labels": {"karpenter.sh/nodepool": "default"}}}));
-    let place = place_with("open", &dump);
-    assert_says(
-        &ask("drain-all --in-place", "inconclusive", &place)["not_simulated"],
+    dump.patch("n-2", &json!({"metadata": {"labels": {"karpenter.sh/nodepool": "default"}}}));
+    let dir = dir_with_dump("open", &dump);
+    assert_contains(
+        &ask("drain-all --in-place", "inconclusive", &dir)["not_simulated"],
         "Pod/shop/db-1",
     );
     // The clients call no pod of the operator.
-    let rollout = english("ask dump.json rollout shop/web --seeds 1 -q", &place);
+    let rollout = run_in_english("ask dump.json rollout shop/web --seeds 1 -q", &dir);
     assert_eq!(code(&rollout), 1, "{}", out(&rollout));
     // No operator could keep its only pod from going down with its node.
-    ask("lose-node n-1", "failed", &place);
-    write_deployment(&place, (9, "1"), "");
-    assert_says(&ask("fits new.yaml", "inconclusive", &place)["not_simulated"], "node autoscaler");
+    ask("lose-node n-1", "failed", &dir);
+    write_deployment(&dir, (9, "1"), "");
+    assert_contains(
+        &ask("fits new.yaml", "inconclusive", &dir)["not_simulated"],
+        "node autoscaler",
+    );
     write_deployment(
-        &place,
+        &dir,
         (1, "1"),
         "apiVersion: example.com/v1\nkind: Cache\nmetadata: {name: c, namespace: shop}\nspec: {replicas: 9}\n",
     );
-    assert_says(&ask("fits new.yaml", "inconclusive", &place)["not_simulated"], "Cache/shop/c");
+    assert_contains(&ask("fits new.yaml", "inconclusive", &dir)["not_simulated"], "Cache/shop/c");
 }
 
 #[test]
-fn what_was_broken_in_the_dump_is_told_apart_and_not_blamed() {
-    let mut dump = Dump::of(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
+fn existing_problems_in_the_dump_are_reported_separately() {
+    let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
     dump.deployment(("web", "500m"), &["n-1", "n-2"], &json!({}));
     dump.deployment(("bad", "500m"), &["n-1"], &json!({}));
-    dump.crashes("bad-h-0");
+    dump.set_crash_looping("bad-h-0");
     let not_ready = json!([{"type": "Ready", "status": "False"}]);
-    dump.change("n-3", &json!({"status": {"conditions": not_ready}}));
+    dump.patch("n-3", &json!({"status": {"conditions": not_ready}}));
     dump.deployment(("stray", "500m"), &["gone"], &json!({}));
-    let place = place_with("broken", &dump);
-    ask("lose-node n-1", "passed", &place);
-    write_deployment(&place, (1, "4"), "");
-    let text = out(&english("ask dump.json fits new.yaml --seeds 1", &place));
+    let dir = dir_with_dump("broken", &dump);
+    ask("lose-node n-1", "passed", &dir);
+    write_deployment(&dir, (1, "4"), "");
+    let text = out(&run_in_english("ask dump.json fits new.yaml --seeds 1", &dir));
     for part in [
         "Already wrong in the dump",
         "node/n-3: not ready",
@@ -275,75 +282,76 @@ fn what_was_broken_in_the_dump_is_told_apart_and_not_blamed() {
 }
 
 #[test]
-fn a_budget_that_holds_a_crashing_pod_is_told_to_let_unhealthy_pods_go() {
-    let mut dump = pair();
+fn always_allow_is_suggested_when_a_pdb_blocks_a_crashing_pod() {
+    let mut dump = two_node_cluster();
     dump.deployment(("bad", "500m"), &["n-1"], &json!({}));
-    dump.crashes("bad-h-0");
+    dump.set_crash_looping("bad-h-0");
     dump.budget("bad", json!({"minAvailable": 1}));
-    let place = place_with("unhealthy", &dump);
-    let answer = ask("drain-all --in-place --node-time 5s", "failed", &place);
+    let dir = dir_with_dump("unhealthy", &dump);
+    let answer = ask("drain-all --in-place --node-time 5s", "failed", &dir);
     assert_eq!(
         changes(&answer),
         ["set budget shop/bad to unhealthyPodEvictionPolicy: AlwaysAllow"]
     );
     // Its new pods would not crash in the simulation.
-    let rollout = english("ask dump.json rollout shop/bad", &place);
+    let rollout = run_in_english("ask dump.json rollout shop/bad", &dir);
     assert!(code(&rollout) == 2 && err(&rollout).contains("has no ready pod in the dump"));
 }
 
 #[test]
-fn many_nodes_go_together_up_to_the_first_that_a_rule_holds() {
+fn anti_affinity_limits_the_number_of_removable_nodes() {
     let names: Vec<String> = (1..=8).map(|number| format!("n-{number}")).collect();
-    let mut dump = Dump::of(&names.iter().map(|name| (name.as_str(), "a")).collect::<Vec<_>>());
+    let mut dump =
+        Dump::with_nodes(&names.iter().map(|name| (name.as_str(), "a")).collect::<Vec<_>>());
     let term = json!({"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}});
     let apart = json!({"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}});
     dump.deployment(("web", "500m"), &["n-1", "n-2", "n-3"], &apart);
-    let answer = ask("remove-nodes", "passed", &place_with("together", &dump));
-    assert_says(&answer["summary"], "5 of 8 nodes can go together");
+    let answer = ask("remove-nodes", "passed", &dir_with_dump("together", &dump));
+    assert_contains(&answer["summary"], "5 of 8 nodes can go together");
 }
 
 #[test]
-fn the_kept_scenario_of_a_loss_passes_once_a_pod_runs_elsewhere() {
+fn saved_lose_node_scenario_passes_once_a_pod_runs_elsewhere() {
     // With another scheduler, a broken "keeps a ready pod" alone would be inconclusive.
     for more in [json!({}), json!({"schedulerName": "other"})] {
         let dump = |nodes: &[&str]| {
-            let mut dump = Dump::of(&[("n-1", "a"), ("n-2", "a")]);
+            let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a")]);
             dump.deployment(("db", "500m"), nodes, &more);
             dump
         };
-        let place = place_with("cure", &dump(&["n-1", "n-1"]));
-        let answer = ask("lose-node n-1", "failed", &place);
-        assert_says(&answer["first_break"]["cause"], "all its 2 ready pods run on n-1");
-        for (nodes, is_cured) in [(&["n-1", "n-2"][..], true), (&["n-1", "n-1", "n-1"], false)] {
-            std::fs::write(place.join("dump.json"), dump(nodes).text()).unwrap();
-            let run = english("run kept/lose-node-n-1.ron -q", &place);
-            assert_eq!(code(&run), i32::from(!is_cured), "{more} {nodes:?}: {}", out(&run));
+        let dir = dir_with_dump("cure", &dump(&["n-1", "n-1"]));
+        let answer = ask("lose-node n-1", "failed", &dir);
+        assert_contains(&answer["first_break"]["cause"], "all its 2 ready pods run on n-1");
+        for (nodes, is_fixed) in [(&["n-1", "n-2"][..], true), (&["n-1", "n-1", "n-1"], false)] {
+            std::fs::write(dir.join("dump.json"), dump(nodes).text()).unwrap();
+            let run = run_in_english("run kept/lose-node-n-1.ron -q", &dir);
+            assert_eq!(code(&run), i32::from(!is_fixed), "{more} {nodes:?}: {}", out(&run));
         }
     }
 }
 
 #[test]
 fn a_budget_that_waits_for_a_slow_start_does_not_block_a_drain() {
-    let mut dump = Dump::of(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
+    let mut dump = Dump::with_nodes(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
     let mut spec = pod_spec("web", "500m");
     spec["containers"][0]["readinessProbe"]["initialDelaySeconds"] = 480.into();
     dump.deployment(("web", "500m"), &["n-1", "n-1"], &spec);
     dump.budget("web", json!({"maxUnavailable": 1}));
-    let words = "drain-all --selector kubernetes.io/hostname=n-1";
-    let answer = ask(words, "passed", &place_with("slow", &dump));
+    let args = "drain-all --selector kubernetes.io/hostname=n-1";
+    let answer = ask(args, "passed", &dir_with_dump("slow", &dump));
     assert!(answer["measure"]["value"].as_u64().unwrap() > 480, "{answer:#}");
 }
 
 #[test]
-fn what_preempts_a_daemon_set_that_clients_call_does_not_fit() {
-    let mut dump = Dump::of(&[("n-1", "a")]);
+fn fits_fails_if_it_preempts_a_daemon_set_with_clients() {
+    let mut dump = Dump::with_nodes(&[("n-1", "a")]);
     dump.daemon_set("ingress", "n-1");
-    let place = place_with("daemon", &dump);
+    let dir = dir_with_dump("daemon", &dump);
     let class =
         "apiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\nmetadata: {name: high}\nvalue: 9\n";
-    write_deployment(&place, (1, "4"), class);
+    write_deployment(&dir, (1, "4"), class);
     assert_eq!(
-        ask("fits new.yaml", "failed", &place)["first_break"]["object"],
+        ask("fits new.yaml", "failed", &dir)["first_break"]["object"],
         "daemonset/shop/ingress"
     );
 }
@@ -355,45 +363,45 @@ fn a_job_that_is_refused_or_deleted_before_it_gets_a_node_does_not_fit() {
         spec["restartPolicy"] = "Never".into();
         json!({"activeDeadlineSeconds": 10, "ttlSecondsAfterFinished": 0, "template": {"spec": spec}})
     };
-    let write = |place: &PathBuf, kind: &str, spec: Value| {
+    let write = |dir: &PathBuf, kind: &str, spec: Value| {
         let object = json!({"apiVersion": "batch/v1", "kind": kind, "metadata": {"name": "report", "namespace": "shop"}, "spec": spec});
-        std::fs::write(place.join("job.json"), object.to_string()).unwrap();
+        std::fs::write(dir.join("job.json"), object.to_string()).unwrap();
     };
-    let mut dump = pair();
-    let place = place_with("deadline", &dump);
-    write(&place, "Job", job("1"));
-    ask("fits job.json", "passed", &place);
-    write(&place, "Job", job("9"));
-    assert_says(
-        &ask("fits job.json", "failed", &place)["first_break"]["cause"],
+    let mut dump = two_node_cluster();
+    let dir = dir_with_dump("deadline", &dump);
+    write(&dir, "Job", job("1"));
+    ask("fits job.json", "passed", &dir);
+    write(&dir, "Job", job("9"));
+    assert_contains(
+        &ask("fits job.json", "failed", &dir)["first_break"]["cause"],
         "Insufficient cpu",
     );
     let none = json!({"count/jobs.batch": "0"});
     let quota = json!({"spec": {"hard": none}, "status": {"hard": none, "used": none}});
     dump.add(("v1", "ResourceQuota", "team"), quota);
-    let place = place_with("deadline", &dump);
-    write(&place, "CronJob", json!({"schedule": "0 3 1 7 *", "jobTemplate": {"spec": job("1")}}));
-    let answer = ask("fits job.json", "failed", &place);
+    let dir = dir_with_dump("deadline", &dump);
+    write(&dir, "CronJob", json!({"schedule": "0 3 1 7 *", "jobTemplate": {"spec": job("1")}}));
+    let answer = ask("fits job.json", "failed", &dir);
     assert_eq!(changes(&answer), ["raise count/jobs.batch of quota shop/team to 1"]);
 }
 
 #[test]
-fn a_manifest_that_leaves_a_broken_workload_as_it_is_is_not_blamed() {
-    let mut dump = pair();
+fn fits_passes_if_a_broken_workload_is_unchanged() {
+    let mut dump = two_node_cluster();
     let mut spec = pod_spec("bad", "500m");
     spec["containers"][0]
         .as_object_mut()
         .unwrap()
         .retain(|name, _| name != "env" && name != "args");
     dump.deployment(("bad", "500m"), &["n-1"], &spec);
-    dump.crashes("bad-h-0");
-    let place = place_with("unchanged", &dump);
+    dump.set_crash_looping("bad-h-0");
+    let dir = dir_with_dump("unchanged", &dump);
     let labels = json!({"app": "bad"});
     for (replicas, status) in [(1, "passed"), (30, "failed")] {
         let deployment = json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "bad", "namespace": "shop"},
             "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": spec}}});
-        std::fs::write(place.join("bad.json"), deployment.to_string()).unwrap();
-        let output = english("ask dump.json fits bad.json --seeds 1 --json", &place);
+        std::fs::write(dir.join("bad.json"), deployment.to_string()).unwrap();
+        let output = run_in_english("ask dump.json fits bad.json --seeds 1 --json", &dir);
         let report: Value = serde_json::from_str(&out(&output)).unwrap();
         assert_eq!(report["status"], status, "{report:#}");
     }

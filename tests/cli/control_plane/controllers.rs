@@ -1,9 +1,9 @@
-//! What controllers do about refusals, missing parts and objects that were written by hand.
+//! Controller behavior on rejected requests, missing dependencies and manually created objects.
 
-use super::{POD_SPEC, apply, at, core, deployment, event, field, play, step};
+use super::{POD_SPEC, apply, at, core_object, deployment, event, field, run_scenario, step};
 
 #[test]
-fn a_job_retries_a_refused_pod_in_seconds_and_the_refusal_names_the_prefix() {
+fn job_retries_a_rejected_pod_with_backoff_and_reports_its_name_prefix() {
     let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: batch}, spec: {template: {spec: \
                {restartPolicy: Never, priorityClassName: none, containers: [{name: c, image: 'app:1'}]}}}}";
     let steps = [apply(10, &[job.to_owned()])];
@@ -14,28 +14,33 @@ fn a_job_retries_a_refused_pod_in_seconds_and_the_refusal_names_the_prefix() {
         format!("count(of: {refusals}, at_least: 5, until: \"35s\")"),
         format!("count(of: {refusals}, at_most: 6, until: \"35s\")"),
     ];
-    play("refused-job", &steps, &expect);
+    run_scenario("refused-job", &steps, &expect);
 }
 
 #[test]
 fn the_replica_failure_of_a_deployment_has_an_update_time() {
     let spec = POD_SPEC.replacen('{', "{serviceAccountName: none, ", 1);
-    let has_time = |place: u32| {
-        let path = format!("status.conditions[{place}].lastUpdateTime");
+    let has_time = |index: u32| {
+        let path = format!("status.conditions[{index}].lastUpdateTime");
         at(30, &format!("not({})", field("deployment/web", &path, "null")))
     };
     let failure = "condition(of: \"deployment/web\", kind: \"ReplicaFailure\", is: True)";
     let expect = [at(30, failure), has_time(0), has_time(1), has_time(2)];
-    play("replica-failure", &[apply(10, &[deployment("", &spec)])], &expect);
+    run_scenario("replica-failure", &[apply(10, &[deployment("", &spec)])], &expect);
 }
 
 #[test]
 fn endpoints_are_mirrored_while_their_service_has_no_selector() {
-    let service =
-        |more: &str| core("Service", "db", &format!("spec: {{{more} ports: [{{port: 80}}]}}"));
+    let service = |more: &str| {
+        core_object("Service", "db", &format!("spec: {{{more} ports: [{{port: 80}}]}}"))
+    };
     let endpoints = |ready: &str| {
         let addresses = format!("addresses: [{ready}], notReadyAddresses: [{{ip: 192.0.2.9}}]");
-        core("Endpoints", "db", &format!("subsets: [{{{addresses}, ports: [{{port: 80}}]}}]"))
+        core_object(
+            "Endpoints",
+            "db",
+            &format!("subsets: [{{{addresses}, ports: [{{port: 80}}]}}]"),
+        )
     };
     let steps = [
         apply(10, &[endpoints("{ip: 192.0.2.1}")]),
@@ -57,7 +62,7 @@ fn endpoints_are_mirrored_while_their_service_has_no_selector() {
         ready(65, 2),
         ready(75, 0),
     ];
-    play("mirroring", &steps, &expect);
+    run_scenario("mirroring", &steps, &expect);
 }
 
 #[test]
@@ -80,9 +85,9 @@ fn a_released_volume_fails_when_nothing_can_reclaim_it() {
         let policy_field = format!("persistentVolumeReclaimPolicy: {policy}");
         let spec =
             format!("spec: {{{common}, capacity: {{storage: 1Gi}}, {policy_field}, {source}}}");
-        objects.push(core("PersistentVolume", name, &spec));
+        objects.push(core_object("PersistentVolume", name, &spec));
         let spec = format!("spec: {{{common}, resources: {{requests: {{storage: 1Gi}}}}}}");
-        objects.push(core("PersistentVolumeClaim", &format!("c-{name}"), &spec));
+        objects.push(core_object("PersistentVolumeClaim", &format!("c-{name}"), &spec));
         let volume = format!("persistentvolume/{name}");
         expect.push(at(35, &field(&volume, "status.phase", "Bound")));
         let gone = format!("not(exists({volume:?}))");
@@ -93,15 +98,15 @@ fn a_released_volume_fails_when_nothing_can_reclaim_it() {
         }
     }
     let steps = [apply(10, &objects), step(40, "delete(\"persistentvolumeclaim/c-*\")")];
-    play("reclaim", &steps, &expect);
+    run_scenario("reclaim", &steps, &expect);
 }
 
 #[test]
-fn an_unavailable_api_service_holds_a_namespace_until_a_pod_answers() {
+fn unavailable_api_service_blocks_namespace_deletion() {
     let objects = [
         "{apiVersion: v1, kind: Namespace, metadata: {name: old}}".to_owned(),
         "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: old}}".to_owned(),
-        core("Service", "web", "spec: {selector: {app: web}, ports: [{port: 443}]}"),
+        core_object("Service", "web", "spec: {selector: {app: web}, ports: [{port: 443}]}"),
         "{apiVersion: apiregistration.k8s.io/v1, kind: APIService, metadata: {name: v1.shop.example}, \
          spec: {group: shop.example, version: v1, groupPriorityMinimum: 1, versionPriority: 1, \
          service: {name: web, namespace: default}}}"
@@ -122,7 +127,7 @@ fn an_unavailable_api_service_holds_a_namespace_until_a_pod_answers() {
         at(115, &reason("Passed")),
         at(115, "not(exists(\"namespace/old\"))"),
     ];
-    play("api-service", &steps, &expect);
+    run_scenario("api-service", &steps, &expect);
 }
 
 #[test]
@@ -156,5 +161,5 @@ fn events_have_the_wording_of_kubernetes() {
         event("poddisruptionbudget/b", "UnmanagedPods", by_expression),
         event("horizontalpodautoscaler/h", "FailedGetScale", "replicasets.apps \"none\" not found"),
     ];
-    play("wording", &steps, &expect);
+    run_scenario("wording", &steps, &expect);
 }

@@ -1,12 +1,12 @@
-//! What kubectl refuses, what an undo restores, and what `null` clears.
+//! kubectl's precondition errors, `rollout undo`, and clearing fields with `null`.
 
-use super::{POD_SPEC, apply, at, core, deployment, field, play, step};
+use super::{POD_SPEC, apply, at, core_object, deployment, field, run_scenario, step};
 
 const WEB: &str = "deployment/web";
 const REVISION: &str = "metadata.annotations['deployment.kubernetes.io/revision']";
 
 #[test]
-fn a_verb_in_the_wrong_state_is_refused_and_changes_nothing() {
+fn command_in_the_wrong_state_fails_without_changes() {
     let taint = |value: &str| {
         format!("taint(node: \"n1\", key: \"busy\", value: \"{value}\", effect: PreferNoSchedule)")
     };
@@ -28,7 +28,7 @@ fn a_verb_in_the_wrong_state_is_refused_and_changes_nothing() {
         at(90, &field(WEB, REVISION, "2")),
         at(90, &field("node/n1", "spec.taints[0].value", "one")),
     ];
-    let output = play("wrong-state", &steps, &expect);
+    let output = run_scenario("wrong-state", &steps, &expect);
     for refusal in [
         "no rollout history found for deployment \"web\"",
         "deployments.apps \"web\" is not paused",
@@ -59,7 +59,7 @@ fn an_undo_restores_the_annotations_of_its_revision() {
         at(85, &field(WEB, "metadata.annotations.ticket", "t2")),
         at(85, &field(WEB, REVISION, "4")),
     ];
-    play("undo", &steps, &expect);
+    run_scenario("undo", &steps, &expect);
 }
 
 #[test]
@@ -87,18 +87,18 @@ fn null_clears_a_field_that_was_never_applied() {
         at(70, &field(WEB, "spec.replicas", "1")),
         at(70, &field(WEB, "spec.template.metadata.annotations", "null")),
     ];
-    play("null-clears", &steps, &expect);
+    run_scenario("null-clears", &steps, &expect);
 }
 
 #[test]
-fn null_in_a_map_or_inside_a_list_is_no_value() {
+fn null_in_a_map_or_list_is_treated_as_unset() {
     let pod_spec = |key: &str| {
         format!(
             "{{tolerations: [{{key: {key}, operator: Exists, value: null}}], containers: \
              [{{name: c, image: 'app:1', resources: {{limits: {{cpu: null, memory: 64Mi}}}}}}]}}"
         )
     };
-    let map = |data: &str| core("ConfigMap", "c", &format!("data: {{{data}}}"));
+    let map = |data: &str| core_object("ConfigMap", "c", &format!("data: {{{data}}}"));
     let steps = [
         apply(10, &[deployment("note: null", &pod_spec("a")), map("one: x, two: z, three: null")]),
         apply(30, &[deployment("note: null", &pod_spec("b")), map("one: x, two: null")]),
@@ -111,5 +111,5 @@ fn null_in_a_map_or_inside_a_list_is_no_value() {
         at(40, &field(WEB, "spec.template.spec.tolerations[0].key", "b")),
         at(40, &field(WEB, "metadata.annotations.note", "")),
     ];
-    play("null-inside", &steps, &expect);
+    run_scenario("null-inside", &steps, &expect);
 }

@@ -1,6 +1,6 @@
 //! Short scenarios whose expectations are what a real control plane and kubectl (1.34.3) do.
 
-use super::{code, err, out, prova, with};
+use super::{code, dir_with_file, err, out, prova};
 
 mod controllers;
 mod kubectl;
@@ -18,11 +18,10 @@ fn deployment(annotations: &str, pod_spec: &str) -> String {
 }
 
 /// An object of the core group; `body` is everything beside its name.
-fn core(kind: &str, name: &str, body: &str) -> String {
+fn core_object(kind: &str, name: &str, body: &str) -> String {
     format!("{{apiVersion: v1, kind: {kind}, metadata: {{name: {name}}}, {body}}}")
 }
 
-/// A step at a second.
 fn step(at_s: u32, action: &str) -> String {
     format!("(at: \"{at_s}s\", do: {action})")
 }
@@ -32,29 +31,29 @@ fn apply(at_s: u32, objects: &[String]) -> String {
     step(at_s, &format!("apply(inline(r#\"{}\"#))", objects.join("\n---\n")))
 }
 
-fn field(of: &str, path: &str, is: &str) -> String {
-    format!("field(of: {of:?}, path: {path:?}, is: {is:?})")
+fn field(object: &str, path: &str, expected: &str) -> String {
+    format!("field(of: {object:?}, path: {path:?}, is: {expected:?})")
 }
 
 fn event(about: &str, reason: &str, contains: &str) -> String {
     format!("eventually(that: event(about: {about:?}, reason: {reason:?}, contains: {contains:?}))")
 }
 
-/// An expectation that holds at a second.
+/// An expectation that `predicate` holds at `at_s` seconds.
 fn at(at_s: u32, predicate: &str) -> String {
     format!("eventually(that: {predicate}, from: \"{at_s}s\", within: \"500ms\")")
 }
 
-/// Plays two minutes, asserts that every expectation holds, and returns the output.
-fn play(name: &str, steps: &[String], expect: &[String]) -> String {
+/// Simulates two minutes, asserts that every expectation holds, and returns the output.
+fn run_scenario(name: &str, steps: &[String], expect: &[String]) -> String {
     let text = format!(
         "(title: \"t\", until: \"2m\", cluster: (kubernetes: \"1.34\", nodes: [(name: \"n\", count: 2)]),\n\
          steps: [\n{}\n],\nexpect: [\n{}\n])",
         steps.join(",\n"),
         expect.join(",\n")
     );
-    let place = with(&format!("control-plane-{name}"), "s.ron", &text);
-    let output = prova(&["run", "s.ron", "--lang", "en", "--plain"], &place);
+    let dir = dir_with_file(&format!("control-plane-{name}"), "s.ron", &text);
+    let output = prova(&["run", "s.ron", "--lang", "en", "--plain"], &dir);
     assert_eq!(code(&output), 0, "{text}\n{}\n{}", out(&output), err(&output));
     out(&output)
 }

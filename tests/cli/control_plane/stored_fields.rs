@@ -3,7 +3,7 @@
 use prova::api::{Kind, Object};
 use serde_json::json;
 
-use super::{POD_SPEC, apply, at, core, field, play};
+use super::{POD_SPEC, apply, at, core_object, field, run_scenario};
 
 #[test]
 fn pods_jobs_and_volumes_get_their_defaults() {
@@ -17,16 +17,20 @@ fn pods_jobs_and_volumes_get_their_defaults() {
     let volume = format!("spec: {{{common}, capacity: {{storage: 1Gi}}, hostPath: {{path: /d}}}}");
     let claim = format!("spec: {{{common}, resources: {{requests: {{storage: 1Gi}}}}}}");
     let pod = |more: &str| {
-        core("Pod", "p", &format!("spec: {{{more} containers: [{{name: c, image: 'app:1'}}]}}"))
+        core_object(
+            "Pod",
+            "p",
+            &format!("spec: {{{more} containers: [{{name: c, image: 'app:1'}}]}}"),
+        )
     };
     let objects = [
         set,
         job.to_owned(),
-        core("PersistentVolume", "v", &volume),
-        core("PersistentVolumeClaim", "c", &claim),
+        core_object("PersistentVolume", "v", &volume),
+        core_object("PersistentVolumeClaim", "c", &claim),
         pod("dnsPolicy: ClusterFirst,"),
     ];
-    // A default that the manifest no longer states is no change of the pod's spec.
+    // Removing a field that had its default value does not change the pod's spec.
     let steps = [apply(10, &objects), apply(30, &[pod("activeDeadlineSeconds: 900,")])];
     let by_controller = "metadata.annotations['pv.kubernetes.io/bound-by-controller']";
     let expect = [
@@ -42,13 +46,18 @@ fn pods_jobs_and_volumes_get_their_defaults() {
         ("persistentvolume/v", by_controller, "yes"),
         ("persistentvolumeclaim/c", by_controller, "yes"),
     ];
-    play("defaults", &steps, &expect.map(|(of, path, is)| at(60, &field(of, path, is))));
+    run_scenario(
+        "defaults",
+        &steps,
+        &expect.map(|(object, path, value)| at(60, &field(object, path, value))),
+    );
 }
 
 #[test]
 fn the_defaults_of_a_service_follow_its_type() {
-    let service =
-        |more: &str| core("Service", "s", &format!("spec: {{{more}, ports: [{{port: 80}}]}}"));
+    let service = |more: &str| {
+        core_object("Service", "s", &format!("spec: {{{more}, ports: [{{port: 80}}]}}"))
+    };
     let steps = [
         apply(10, &[service("type: LoadBalancer, sessionAffinity: ClientIP")]),
         apply(20, &[service("externalIPs: [192.0.2.1]")]),
@@ -74,10 +83,10 @@ fn the_defaults_of_a_service_follow_its_type() {
         (55, "clusterIPs", r#"["None"]"#),
         (55, "ipFamilyPolicy", "RequireDualStack"),
     ];
-    let holds = |(at_s, path, is)| at(at_s, &field("service/s", &format!("spec.{path}"), is));
+    let holds = |(at_s, path, value)| at(at_s, &field("service/s", &format!("spec.{path}"), value));
     let mut expect = expect.map(holds).to_vec();
     expect.push(at(15, &format!("not({})", field("service/s", "spec.clusterIPs[0]", "null"))));
-    play("service-defaults", &steps, &expect);
+    run_scenario("service-defaults", &steps, &expect);
 }
 
 #[test]
@@ -98,7 +107,7 @@ fn workloads_omit_the_counters_that_are_zero() {
 #[test]
 fn an_expectation_reads_an_omitted_counter_as_zero() {
     let steps = [apply(10, &[super::deployment("", POD_SPEC)])];
-    let unavailable = |is| field("deployment/web", "status.unavailableReplicas", is);
+    let unavailable = |value| field("deployment/web", "status.unavailableReplicas", value);
     let expect = [format!("eventually(that: {})", unavailable("1")), at(60, &unavailable("0"))];
-    play("omitted-counter", &steps, &expect);
+    run_scenario("omitted-counter", &steps, &expect);
 }

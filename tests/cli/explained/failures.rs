@@ -1,14 +1,14 @@
-//! Who is needed on the way fails from the moment that he is gone: webhooks, the cluster's DNS, a backend.
+//! Requests fail as soon as a dependency is unavailable: a webhook, cluster DNS or a backend.
 
-use super::{has, said, with};
+use super::{assert_contains_all, dir_with_file, run_ok};
 
-/// Plays a scenario, all of whose expectations must hold; gives its story.
-fn holds(name: &str, scenario: &str) -> String {
-    said(&["run", "a.ron"], &with(name, "a.ron", scenario))
+/// Runs a scenario, asserts that its expectations hold, and returns its output.
+fn assert_passes(name: &str, scenario: &str) -> String {
+    run_ok(&["run", "a.ron"], &dir_with_file(name, "a.ron", scenario))
 }
 
 /// A webhook in a pod on `n1` that needs a second for every ConfigMap.
-const GUARD: &str = r#"
+const WEBHOOK: &str = r#"
 {apiVersion: v1, kind: Pod, metadata: {name: guard, labels: {app: guard}},
  spec: {restartPolicy: Never, containers: [{name: c, image: "a/guard:1", ports: [{containerPort: 8443}]}]}}
 ---
@@ -22,40 +22,40 @@ const GUARD: &str = r#"
   objectSelector: {matchLabels: {a: b}}}]}"#;
 
 #[test]
-fn a_webhook_fails_from_the_moment_that_its_pod_cannot_answer() {
-    let make = |name: &str| {
+fn webhook_call_fails_as_soon_as_its_pod_is_unavailable() {
+    let create = |name: &str| {
         let meta = format!("{{name: {name}, labels: {{a: b}}}}");
         format!(r#"apply(inline("{{apiVersion: v1, kind: ConfigMap, metadata: {meta}}}"))"#)
     };
-    let (early, late) = (make("early"), make("late"));
-    let closed = r#"apply(inline("{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: p}, spec: {podSelector: {}}}"))"#;
-    let silent = "context deadline exceeded";
-    for (at, fault, why) in [
-        ("39s", r#"crash(node("n1"))"#, silent),
-        ("39s", r#"partition(a: [node("n1")], b: [control_plane(1)], one_way: true)"#, silent),
-        ("39s", r#"hang(of: "pod/guard")"#, silent),
-        ("39s", r#"slow_app(of: "pod/guard", by: "2s")"#, silent),
-        ("35s", closed, silent),
-        ("40500ms", r#"crash(node("n1"))"#, silent),
+    let (early, late) = (create("early"), create("late"));
+    let deny_all = r#"apply(inline("{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: p}, spec: {podSelector: {}}}"))"#;
+    let timeout = "context deadline exceeded";
+    for (at, fault, error) in [
+        ("39s", r#"crash(node("n1"))"#, timeout),
+        ("39s", r#"partition(a: [node("n1")], b: [control_plane(1)], one_way: true)"#, timeout),
+        ("39s", r#"hang(of: "pod/guard")"#, timeout),
+        ("39s", r#"slow_app(of: "pod/guard", by: "2s")"#, timeout),
+        ("35s", deny_all, timeout),
+        ("40500ms", r#"crash(node("n1"))"#, timeout),
         ("40500ms", r#"container_crash(of: "pod/guard")"#, "EOF"),
     ] {
         let scenario = format!(
             r##"(title: "t", until: "50s",
             cluster: (nodes: [(name: "n1")], webhooks: {{"guard.a.example": (latency: "1s")}}),
-            apply: [inline(r#"{GUARD}"#)],
+            apply: [inline(r#"{WEBHOOK}"#)],
             steps: [(at: "30s", do: {early}), (at: "40s", do: {late}), (at: "{at}", do: {fault})],
             expect: [
                 eventually(that: exists("configmap/early")),
                 never(that: exists("configmap/late")),
-                eventually(that: answer(to: "kubectl apply", says: "{why}", failed: true)),
+                eventually(that: answer(to: "kubectl apply", says: "{error}", failed: true)),
             ])"##
         );
-        holds("failures-webhook", &scenario);
+        assert_passes("failures-webhook", &scenario);
     }
 }
 
 #[test]
-fn the_webhook_for_authorization_takes_its_time_and_can_be_out_of_reach() {
+fn authorization_webhook_adds_latency_and_can_be_unreachable() {
     let scenario = r##"(title: "t", until: "3m", cluster: (nodes: [(name: "n1")], settings: {
         "authorization-mode": "Node,RBAC,Webhook", "authorization-webhook-cache-authorized-ttl": "0s",
         "authorization-webhook-config-file": r#"{"apiVersion": "abac.authorization.kubernetes.io/v1beta1", "kind": "Policy", "spec": {"user": "deniz", "namespace": "*", "resource": "*"}}"#}),
@@ -82,7 +82,7 @@ fn the_webhook_for_authorization_takes_its_time_and_can_be_out_of_reach() {
             always(that: exists("configmap/b"), from: "10s", until: "150s"),
             eventually(that: not(exists("configmap/b")), from: "150s", within: "5s"),
         ])"##;
-    holds("failures-authorizer", scenario);
+    assert_passes("failures-authorizer", scenario);
 }
 
 /// A web server behind a NodePort.
@@ -94,9 +94,9 @@ const WEB: &str = r#"
  spec: {type: NodePort, selector: {app: web}, ports: [{name: http, port: 80}]}}"#;
 
 #[test]
-fn a_name_needs_a_pod_of_dns_that_answers_and_a_node_port_does_not() {
+fn dns_outage_breaks_service_names_but_not_node_ports() {
     let cut = r#"partition(a: [control_plane(1)], b: [node("n1")], one_way: true)"#;
-    for (fault, asks) in [
+    for (fault, dns_queries) in [
         ("crash(control_plane(1))", true),
         (cut, true),
         (r#"hang(of: "deployment/kube-system/coredns")"#, false),
@@ -104,7 +104,7 @@ fn a_name_needs_a_pod_of_dns_that_answers_and_a_node_port_does_not() {
     ] {
         let scenario = format!(
             r##"(title: "t", until: "55s", apply: [inline(r#"{WEB}"#)],
-            cluster: (nodes: [(name: "n1")], settings: {{"dns-queries": {asks}}}),
+            cluster: (nodes: [(name: "n1")], settings: {{"dns-queries": {dns_queries}}}),
             traffic: [
                 (name: "in", service: "web", from: node("n1"), rate: constant(5), start: "30s", even: true),
                 (name: "out", service: "web", from: outside, rate: constant(5), start: "30s"),
@@ -116,16 +116,16 @@ fn a_name_needs_a_pod_of_dns_that_answers_and_a_node_port_does_not() {
                 requests(traffic: "out", lost_at_most: 0),
             ])"##
         );
-        let story = holds("failures-dns", &scenario);
-        has(&story, &["the cluster's DNS does not answer"]);
-        assert!(!story.contains(ASSUMED), "{story}");
+        let output = assert_passes("failures-dns", &scenario);
+        assert_contains_all(&output, &["the cluster's DNS does not answer"]);
+        assert!(!output.contains(DNS_ASSUMPTION), "{output}");
     }
 }
 
-const ASSUMED: &str = "Names were assumed to resolve";
+const DNS_ASSUMPTION: &str = "Names were assumed to resolve";
 
 #[test]
-fn services_answer_without_a_control_plane_and_the_run_says_what_that_rests_on() {
+fn services_survive_a_control_plane_outage_with_a_dns_assumption() {
     let scenario = |steps: &str| {
         format!(
             r##"(title: "t", until: "4m", cluster: (nodes: [(name: "n1")]), apply: [inline(r#"{WEB}"#)],
@@ -134,12 +134,15 @@ fn services_answer_without_a_control_plane_and_the_run_says_what_that_rests_on()
         )
     };
     let dead = scenario(r#"(at: "40s", do: crash(target: control_plane(1), for: "1m"))"#);
-    has(&holds("failures-dns-assumed", &dead), &[ASSUMED, "--set dns-queries=true"]);
-    assert!(!holds("failures-dns-assumed", &scenario("")).contains(ASSUMED));
-    let place = with("failures-dns-assumed", "a.ron", &dead);
-    has(&said(&["sweep", "a.ron", "--seeds", "1..2"], &place), &[ASSUMED]);
+    assert_contains_all(
+        &assert_passes("failures-dns-assumed", &dead),
+        &[DNS_ASSUMPTION, "--set dns-queries=true"],
+    );
+    assert!(!assert_passes("failures-dns-assumed", &scenario("")).contains(DNS_ASSUMPTION));
+    let dir = dir_with_file("failures-dns-assumed", "a.ron", &dead);
+    assert_contains_all(&run_ok(&["sweep", "a.ron", "--seeds", "1..2"], &dir), &[DNS_ASSUMPTION]);
     let frame =
-        |keys| said(&["frame", "a.ron", "--at", "60s", "--size", "160x45", "--keys", keys], &place);
-    has(&frame("7"), &[ASSUMED]);
-    has(&frame("1"), &["DNS is assumed to work."]);
+        |keys| run_ok(&["frame", "a.ron", "--at", "60s", "--size", "160x45", "--keys", keys], &dir);
+    assert_contains_all(&frame("7"), &[DNS_ASSUMPTION]);
+    assert_contains_all(&frame("1"), &["DNS is assumed to work."]);
 }

@@ -1,65 +1,97 @@
-//! What the program tells of the three guards and of the network: warnings, rights, the way of a request.
+//! Output about authentication, authorization, admission and networking: warnings, permissions, request
+//! paths.
 
 mod failures;
 mod remedies;
 
-use super::{code, err, folder, out, prova, with};
+use super::{code, dir_with_file, err, folder, out, prova};
 
-/// The output of a command in English that ends well.
-fn said(words: &[&str], place: &std::path::PathBuf) -> String {
-    let output = prova(&[words, &["--lang", "en", "--plain"]].concat(), place);
+/// Runs a command in English, asserts success, and returns its output.
+fn run_ok(args: &[&str], dir: &std::path::PathBuf) -> String {
+    let output = prova(&[args, &["--lang", "en", "--plain"]].concat(), dir);
     assert_eq!(code(&output), 0, "{}{}", out(&output), err(&output));
     out(&output).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-fn has(text: &str, parts: &[&str]) {
+fn assert_contains_all(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "{part}\n{text}");
     }
 }
 
 #[test]
-fn a_request_is_told_from_its_name_to_its_answer() {
-    let place = folder("explained");
-    let way = |scenario, client: &str, at| {
-        said(&["explain", scenario, &format!("request {client}"), "--at", at], &place)
+fn explain_traces_a_request_from_dns_lookup_to_response() {
+    let dir = folder("explained");
+    let explain_request = |scenario, client: &str, at| {
+        run_ok(&["explain", scenario, &format!("request {client}"), "--at", at], &dir)
     };
     let name = "name frontend.default.svc.cluster.local";
-    let in_turn = way("proxy-modes", "sepet", "60500ms");
-    has(&in_turn, &[name, "ipvs (rr) on n1: the next of 3", "pod frontend-", "answer came"]);
-    assert_eq!(in_turn.matches("█ 10").count(), 3, "thirty requests, three pods\n{in_turn}");
-    has(&way("cluster-dns", "sepet", "75s"), &["from the cache", "n1 has no rule", "timed out"]);
-    has(&way("cluster-dns", "sepet", "290s"), &["was asked and did not answer"]);
-    has(&way("which-pod", "yapışkan", "60s"), &["sessionAffinity on n1"]);
-    has(&way("service-types", "buluttan", "2m"), &["load balancer (203.0.113.1)"]);
-    assert_eq!(code(&prova(&["explain", "proxy-modes", "request nobody"], &place)), 2);
+    let round_robin = explain_request("proxy-modes", "sepet", "60500ms");
+    assert_contains_all(
+        &round_robin,
+        &[name, "ipvs (rr) on n1: the next of 3", "pod frontend-", "answer came"],
+    );
+    assert_eq!(
+        round_robin.matches("█ 10").count(),
+        3,
+        "thirty requests, three pods\n{round_robin}"
+    );
+    assert_contains_all(
+        &explain_request("cluster-dns", "sepet", "75s"),
+        &["from the cache", "n1 has no rule", "timed out"],
+    );
+    assert_contains_all(
+        &explain_request("cluster-dns", "sepet", "290s"),
+        &["was asked and did not answer"],
+    );
+    assert_contains_all(
+        &explain_request("which-pod", "yapışkan", "60s"),
+        &["sessionAffinity on n1"],
+    );
+    assert_contains_all(
+        &explain_request("service-types", "buluttan", "2m"),
+        &["load balancer (203.0.113.1)"],
+    );
+    assert_eq!(code(&prova(&["explain", "proxy-modes", "request nobody"], &dir)), 2);
 }
 
 #[test]
-fn other_proxy_modes_choose_otherwise() {
-    let place = folder("explained");
-    let way = |setting| {
-        said(
+fn endpoint_selection_depends_on_the_proxy_mode() {
+    let dir = folder("explained");
+    let explain_request = |setting| {
+        run_ok(
             &["explain", "proxy-modes", "request sepet", "--at", "60500ms", "--set", setting],
-            &place,
+            &dir,
         )
     };
-    has(&way("proxy-mode=nftables"), &["nftables on n1: one of 3 endpoints, at random"]);
-    has(&way("ipvs-scheduler=sh"), &["by the client's address", "█ 30"]);
+    assert_contains_all(
+        &explain_request("proxy-mode=nftables"),
+        &["nftables on n1: one of 3 endpoints, at random"],
+    );
+    assert_contains_all(
+        &explain_request("ipvs-scheduler=sh"),
+        &["by the client's address", "█ 30"],
+    );
 }
 
 #[test]
-fn an_answer_is_kept_no_longer_than_its_records_allow() {
-    let place = folder("explained");
-    let words = ["explain", "cluster-dns", "request sepet", "--at", "80s", "--set", "dns-ttl=1s"];
-    assert!(said(&words, &place).starts_with("The last request that was served"));
-    let records = said(&["explain", "cluster-dns", "dns frontend", "--at", "60s"], &place);
-    has(&records, &["30 IN A 10.", "_http._tcp.frontend.default.svc.cluster.local 30 IN SRV 80"]);
-    has(&said(&["explain", "cluster-dns", "dns nobody", "--at", "10s"], &place), &["NXDOMAIN"]);
+fn dns_response_is_cached_no_longer_than_its_ttl() {
+    let dir = folder("explained");
+    let args = ["explain", "cluster-dns", "request sepet", "--at", "80s", "--set", "dns-ttl=1s"];
+    assert!(run_ok(&args, &dir).starts_with("The last request that was served"));
+    let records = run_ok(&["explain", "cluster-dns", "dns frontend", "--at", "60s"], &dir);
+    assert_contains_all(
+        &records,
+        &["30 IN A 10.", "_http._tcp.frontend.default.svc.cluster.local 30 IN SRV 80"],
+    );
+    assert_contains_all(
+        &run_ok(&["explain", "cluster-dns", "dns nobody", "--at", "10s"], &dir),
+        &["NXDOMAIN"],
+    );
 }
 
 #[test]
-fn a_warning_reaches_the_person_and_an_audit_the_trail() {
+fn pod_security_warns_the_user_and_annotates_the_audit_log() {
     let scenario = r##"(title: "t", until: "20s", cluster: (nodes: [(name: "n1")], settings: {
         "audit-policy-file": r#"{"apiVersion": "audit.k8s.io/v1", "kind": "Policy",
             "rules": [{"level": "Metadata", "users": ["kubernetes-admin"]}]}"#}),
@@ -69,16 +101,22 @@ fn a_warning_reaches_the_person_and_an_audit_the_trail() {
 ---
 {apiVersion: v1, kind: Pod, metadata: {name: p, namespace: w},
  spec: {hostPID: true, containers: [{name: c, image: nginx}]}}"#)])"##;
-    let place = with("explained-warning", "a.ron", scenario);
-    let story = said(&["run", "a.ron"], &place);
-    has(&story, &["the API server warns: would violate PodSecurity \"restricted:latest\""]);
-    assert!(!story.contains("baseline:latest"), "{story}");
-    let trail = said(&["explain", "a.ron", "audit create pods -n w", "--json"], &place);
-    has(&trail, &[r#"audit-violations":"would violate PodSecurity \"baseline:latest\""#]);
+    let dir = dir_with_file("explained-warning", "a.ron", scenario);
+    let output = run_ok(&["run", "a.ron"], &dir);
+    assert_contains_all(
+        &output,
+        &["the API server warns: would violate PodSecurity \"restricted:latest\""],
+    );
+    assert!(!output.contains("baseline:latest"), "{output}");
+    let audit_log = run_ok(&["explain", "a.ron", "audit create pods -n w", "--json"], &dir);
+    assert_contains_all(
+        &audit_log,
+        &[r#"audit-violations":"would violate PodSecurity \"baseline:latest\""#],
+    );
 }
 
 #[test]
-fn the_trail_has_what_a_policy_audits_and_whom_the_server_saw() {
+fn audit_log_records_policy_failures_and_the_authenticated_user() {
     let scenario = r##"(title: "t", until: "40s", cluster: (nodes: [(name: "n1")], settings: {
         "audit-policy-file": r#"{"apiVersion": "audit.k8s.io/v1", "kind": "Policy",
             "rules": [{"level": "Metadata", "resources": [{"resources": ["configmaps"]}]}]}"#}),
@@ -99,15 +137,16 @@ fn the_trail_has_what_a_policy_audits_and_whom_the_server_saw() {
             eventually(that: audited(user: "system:anonymous", verb: "delete", of: "configmap/c", code: 403)),
             never(that: audited(user: "ayse")),
         ])"##;
-    let place = with("explained-audit", "a.ron", scenario);
-    said(&["run", "a.ron"], &place);
-    let trail = said(&["explain", "a.ron", "audit create configmaps -n default", "--json"], &place);
+    let dir = dir_with_file("explained-audit", "a.ron", scenario);
+    run_ok(&["run", "a.ron"], &dir);
+    let audit_log =
+        run_ok(&["explain", "a.ron", "audit create configmaps -n default", "--json"], &dir);
     let failure = r#"validation_failure":"[{"message":"empty","policy":"p","binding":"b","expressionIndex":1,"validationActions":["Audit"]}]"#;
-    has(&trail.replace('\\', ""), &[failure]);
+    assert_contains_all(&audit_log.replace('\\', ""), &[failure]);
 }
 
 #[test]
-fn a_policy_sees_what_the_server_fills_in() {
+fn admission_policy_sees_defaulted_fields() {
     let scenario = r##"(title: "t", until: "30s", apply: [inline(r#"
 {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicy, metadata: {name: p},
  spec: {matchConstraints: {resourceRules: [{operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods]}]},
@@ -121,12 +160,12 @@ fn a_policy_sees_what_the_server_fills_in() {
             (at: "21s", do: apply(inline("{apiVersion: v1, kind: Pod, metadata: {name: b}, spec: {enableServiceLinks: false, containers: [{name: c, image: nginx}]}}"))),
         ],
         expect: [eventually(that: exists("pod/a")), never(that: exists("pod/b"))])"##;
-    said(&["run", "a.ron"], &with("explained-defaults", "a.ron", scenario));
+    run_ok(&["run", "a.ron"], &dir_with_file("explained-defaults", "a.ron", scenario));
 }
 
-/// A webhook that adds a container whenever it is asked makes a pod invalid the second time.
+/// A webhook that adds a container on every call makes the pod invalid when it is reinvoked.
 #[test]
-fn a_webhook_is_asked_again_only_if_somebody_changed_the_object_after_it() {
+fn webhook_is_reinvoked_only_after_a_later_mutation() {
     let hook = |name: &str| {
         format!(
             "{{name: {name}.a.example, clientConfig: {{url: 'https://a.example'}}, sideEffects: None, \
@@ -144,15 +183,15 @@ fn a_webhook_is_asked_again_only_if_somebody_changed_the_object_after_it() {
             steps: [(at: "15s", do: apply(inline(r#"{{apiVersion: v1, kind: Pod, metadata: {{name: p}}, spec: {{containers: [{{name: c, image: "a/c:1"}}]}}}}"#)))],
             expect: [eventually(that: ready("pod/p"))])"##
         );
-        code(&prova(&["run", "a.ron"], &with("explained-again", "a.ron", &scenario)))
+        code(&prova(&["run", "a.ron"], &dir_with_file("explained-again", "a.ron", &scenario)))
     };
     assert_eq!((exit(false), exit(true)), (0, 1));
 }
 
 #[test]
-fn can_i_knows_the_groups_of_accounts_and_paths() {
-    let place = folder("explained");
-    let can = |question: &str| said(&["explain", "access", question, "--at", "30s"], &place);
+fn can_i_supports_groups_and_non_resource_urls() {
+    let dir = folder("explained");
+    let can = |question: &str| run_ok(&["explain", "access", question, "--at", "30s"], &dir);
     let robot = "--as system:serviceaccount:vitrin:robot";
     assert!(can(&format!("can-i get /openid/v1/jwks {robot}")).starts_with("yes"));
     assert_eq!(can("can-i get /openid/v1/jwks --as ayse"), "no");

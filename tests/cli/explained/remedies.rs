@@ -1,13 +1,13 @@
-//! Messages name the cause and the cure, and say the same thing once.
+//! Messages give the cause and the fix, without repetition.
 
 use std::fmt::Write as _;
 
-use super::{code, err, folder, has, out, prova, said, with};
+use super::{assert_contains_all, code, dir_with_file, err, folder, out, prova, run_ok};
 
 const POD: &str = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\n\
     spec: {containers: [{name: web, image: \"shop/web:1\"}]}\n";
 
-/// A cluster of one node, as kind and minikube have it.
+/// A single-node cluster, as in kind and minikube.
 const DUMP: &str = "apiVersion: v1\nkind: Node\nmetadata:\n  name: only\n  resourceVersion: \"4\"\n  \
     uid: 11111111-0000-4000-8000-000000000000\n  labels: {node-role.kubernetes.io/control-plane: \"\"}\n\
     status:\n  allocatable: {cpu: \"2\", memory: 4Gi, pods: \"110\"}\n  nodeInfo: {kubeletVersion: v1.33.0}\n  \
@@ -18,13 +18,13 @@ fn scenario(rest: &str) -> String {
 }
 
 /// The exit code and all output of a command on one file, in English.
-fn answer(words: &[&str], (file, text): (&str, &str)) -> (i32, String) {
-    let place = with(&format!("cures-{file}"), file, text);
-    let output = prova(&[words, &[file, "--lang", "en", "--plain"]].concat(), &place);
+fn run_on_file(args: &[&str], (file, text): (&str, &str)) -> (i32, String) {
+    let dir = dir_with_file(&format!("cures-{file}"), file, text);
+    let output = prova(&[args, &[file, "--lang", "en", "--plain"]].concat(), &dir);
     (code(&output), format!("{}{}", out(&output), err(&output)))
 }
 
-fn numbered(count: usize, template: &str) -> String {
+fn numbered_documents(count: usize, template: &str) -> String {
     (0..count).fold(String::new(), |mut text, number| {
         writeln!(text, "---\n{}", template.replace('#', &number.to_string())).unwrap();
         text
@@ -33,115 +33,133 @@ fn numbered(count: usize, template: &str) -> String {
 
 #[test]
 fn a_cluster_of_one_node_becomes_a_scenario_that_passes() {
-    let place = with("cures-new", "dump.yaml", DUMP);
-    drop(std::fs::remove_file(place.join("own.ron")));
-    said(&["new", "own.ron", "--from-cluster", "dump.yaml"], &place);
-    has(&said(&["run", "own.ron", "--until", "90s"], &place), &["0 worker"]);
+    let dir = dir_with_file("cures-new", "dump.yaml", DUMP);
+    drop(std::fs::remove_file(dir.join("own.ron")));
+    run_ok(&["new", "own.ron", "--from-cluster", "dump.yaml"], &dir);
+    assert_contains_all(&run_ok(&["run", "own.ron", "--until", "90s"], &dir), &["0 worker"]);
 }
 
 #[test]
 fn a_dump_with_unreadable_objects_is_inconclusive_even_when_quiet() {
     let broken = POD.replace("{name: web}", "{name: web, creationTimestamp: yesterday}");
-    let (exit, text) =
-        answer(&["run", "-q", "--until", "20s"], ("gap.yaml", &format!("{DUMP}---\n{broken}")));
+    let (exit, text) = run_on_file(
+        &["run", "-q", "--until", "20s"],
+        ("gap.yaml", &format!("{DUMP}---\n{broken}")),
+    );
     assert_eq!(exit, 7, "{text}");
-    has(&text, &["P0603"]);
+    assert_contains_all(&text, &["P0603"]);
 }
 
 #[test]
-fn nodes_without_a_kubelet_are_never_called_ready_and_share_their_lines() {
+fn nodes_without_a_kubelet_are_grouped_and_not_reported_ready() {
     let node = "apiVersion: v1\nkind: Node\nmetadata: {name: paper-#}\nstatus: {allocatable: {cpu: \"1\"}}";
-    let (_, text) = answer(&["run", "--until", "3m"], ("paper.yaml", &numbered(40, node)));
-    has(&text, &["P0605", "4 nodes ready", "the same for 35 more (Ready=Unknown)"]);
+    let (_, text) =
+        run_on_file(&["run", "--until", "3m"], ("paper.yaml", &numbered_documents(40, node)));
+    assert_contains_all(&text, &["P0605", "4 nodes ready", "the same for 35 more (Ready=Unknown)"]);
     assert!(text.lines().count() < 45, "{text}");
 }
 
 #[test]
-fn custom_resources_beside_their_definition_are_reported_once_with_the_cure() {
+fn custom_resources_applied_with_their_crd_are_reported_once_with_a_fix() {
     let definition = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n\
         metadata: {name: shops.example.com}\nspec:\n  group: example.com\n  scope: Namespaced\n  \
         names: {kind: Shop, plural: shops}\n  versions: [{name: v1, served: true, storage: true, \
         schema: {openAPIV3Schema: {type: object}}}]\n";
-    let shops = numbered(30, "apiVersion: example.com/v1\nkind: Shop\nmetadata: {name: shop-#}");
+    let shops =
+        numbered_documents(30, "apiVersion: example.com/v1\nkind: Shop\nmetadata: {name: shop-#}");
     let (exit, text) =
-        answer(&["run", "--until", "20s"], ("both.yaml", &format!("{definition}{shops}")));
+        run_on_file(&["run", "--until", "20s"], ("both.yaml", &format!("{definition}{shops}")));
     assert_eq!(exit, 1, "{text}");
-    let story = text.split("Verdict").next().unwrap();
-    has(story, &["30 objects", "apply the definitions first", "(and 29 more like it)"]);
-    assert_eq!(story.matches("no matches for kind").count(), 1, "{story}");
-    let place = with("cures-apart", "crds.yaml", definition);
-    std::fs::write(place.join("app.yaml"), shops).unwrap();
-    assert!(!said(&["check", "crds.yaml", "app.yaml"], &place).contains("P0290"));
+    let output = text.split("Verdict").next().unwrap();
+    assert_contains_all(
+        output,
+        &["30 objects", "apply the definitions first", "(and 29 more like it)"],
+    );
+    assert_eq!(output.matches("no matches for kind").count(), 1, "{output}");
+    let dir = dir_with_file("cures-apart", "crds.yaml", definition);
+    std::fs::write(dir.join("app.yaml"), shops).unwrap();
+    assert!(!run_ok(&["check", "crds.yaml", "app.yaml"], &dir).contains("P0290"));
 }
 
 #[test]
-fn many_findings_of_one_code_are_folded_and_name_the_cure() {
+fn repeated_diagnostics_are_collapsed_and_suggest_a_fix() {
     let map = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: team-#}";
-    let (_, text) = answer(&["check"], ("homeless.yaml", &numbered(20, map)));
-    has(&text, &["(and 17 more like it)", "--create-namespace"]);
-    let (exit, text) =
-        answer(&["check"], ("wrong.yaml", &numbered(25, &format!("{map}\ndatta: {{}}"))));
+    let (_, text) = run_on_file(&["check"], ("homeless.yaml", &numbered_documents(20, map)));
+    assert_contains_all(&text, &["(and 17 more like it)", "--create-namespace"]);
+    let (exit, text) = run_on_file(
+        &["check"],
+        ("wrong.yaml", &numbered_documents(25, &format!("{map}\ndatta: {{}}"))),
+    );
     assert_eq!((exit, text.matches("error[P0201]").count()), (3, 10), "{text}");
-    has(&text, &["15 more", "25 errors"]);
+    assert_contains_all(&text, &["15 more", "25 errors"]);
 }
 
 #[test]
-fn a_helm_chart_is_answered_with_helm_template() {
-    let chart =
-        with("cures-helm/shop", "Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
+fn helm_chart_input_suggests_helm_template() {
+    let chart = dir_with_file(
+        "cures-helm/shop",
+        "Chart.yaml",
+        "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+    );
     std::fs::write(chart.join("values.yaml"), "replicas: 2\n").unwrap();
     let output = prova(&["run", "shop", "--lang", "en"], &folder("cures-helm"));
     assert_eq!(code(&output), 3);
-    has(&err(&output), &["helm template shop", "1 error"]);
+    assert_contains_all(&err(&output), &["helm template shop", "1 error"]);
 }
 
 #[test]
-fn the_error_behind_a_back_off_is_told_and_an_image_needs_no_tag() {
+fn pull_failure_matches_an_untagged_image_and_reports_the_cause() {
     let text = scenario(
         r#"until: "1m", steps: [(at: "1s", do: image_pull_failure("shop/web"))],
         expect: [never(that: ready("pod/web"))]"#,
     );
-    let place = with("cures-pull", "s.ron", &text);
-    let story = said(&["run", "s.ron"], &place);
-    has(&story, &["ImagePullBackOff: Failed to pull image", "the registry does not answer"]);
-    assert!(!story.contains("P0411"), "{story}");
-    has(&said(&["explain", "s.ron", "pod/web"], &place), &["the registry does not answer"]);
+    let dir = dir_with_file("cures-pull", "s.ron", &text);
+    let output = run_ok(&["run", "s.ron"], &dir);
+    assert_contains_all(
+        &output,
+        &["ImagePullBackOff: Failed to pull image", "the registry does not answer"],
+    );
+    assert!(!output.contains("P0411"), "{output}");
+    assert_contains_all(
+        &run_ok(&["explain", "s.ron", "pod/web"], &dir),
+        &["the registry does not answer"],
+    );
 }
 
 #[test]
-fn a_full_etcd_is_told_as_long_as_its_alarm_is_raised() {
+fn full_etcd_is_reported_while_its_alarm_is_active() {
     let text = scenario(
         r#"until: "9m", cluster: (settings: {"quota-backend-bytes": 560000, "etcd-compaction-interval": "0s"}),
         steps: [(at: "480s", do: etcdctl("compact $rev")), (at: "490s", do: etcdctl("defrag")),
             (at: "500s", do: etcdctl("alarm disarm"))],
         expect: [eventually(that: ready("pod/web"))]"#,
     );
-    let place = with("cures-full", "s.ron", &text);
-    let story = said(&["run", "s.ron"], &place);
-    assert_eq!(story.matches("etcd is full").count(), 1, "{story}");
-    assert!(story.find("etcd is full") < story.find("lost the lead"), "{story}");
-    let tells =
-        |at| said(&["explain", "s.ron", "pod/web", "--at", at], &place).contains("etcd is full");
-    assert_eq!(["20s", "495s", "510s"].map(tells), [false, true, false]);
+    let dir = dir_with_file("cures-full", "s.ron", &text);
+    let output = run_ok(&["run", "s.ron"], &dir);
+    assert_eq!(output.matches("etcd is full").count(), 1, "{output}");
+    assert!(output.find("etcd is full") < output.find("lost the lead"), "{output}");
+    let reports_full =
+        |at| run_ok(&["explain", "s.ron", "pod/web", "--at", at], &dir).contains("etcd is full");
+    assert_eq!(["20s", "495s", "510s"].map(reports_full), [false, true, false]);
 }
 
 #[test]
-fn control_plane_nodes_can_be_named_and_a_forced_deletion_is_printed_so() {
+fn steps_accept_control_plane_nodes_and_print_forced_deletions() {
     let text = scenario(
         r#"until: "40s", steps: [(at: "10s", do: cordon("cp-1")), (at: "20s", do: delete("pod/web", grace: "0s"))],
         expect: [eventually(that: cordoned("cp-1")), never(that: event(reason: "OutOfcpu"))]"#,
     );
-    let story = said(&["run", "s.ron"], &with("cures-cordon", "s.ron", &text));
-    has(&story, &["kubectl delete pod web --grace-period=0 --force"]);
-    assert!(!story.contains("P0412"), "{story}");
-    let (exit, text) = answer(&["check"], ("cp.ron", &text.replace("cp-1", "cp-2")));
+    let output = run_ok(&["run", "s.ron"], &dir_with_file("cures-cordon", "s.ron", &text));
+    assert_contains_all(&output, &["kubectl delete pod web --grace-period=0 --force"]);
+    assert!(!output.contains("P0412"), "{output}");
+    let (exit, text) = run_on_file(&["check"], ("cp.ron", &text.replace("cp-1", "cp-2")));
     assert_eq!(exit, 3);
-    has(&text, &["did you mean: `cp-1`"]);
+    assert_contains_all(&text, &["did you mean: `cp-1`"]);
 }
 
 #[test]
-fn a_slip_in_a_scenario_is_answered_with_what_was_meant() {
-    for (rest, meant) in [
+fn mistake_in_a_scenario_gets_a_suggestion() {
+    for (rest, suggestion) in [
         (
             r#"expect: [requests(availability_at_most: "50%", lost_at_most: 9)]"#,
             "did you mean: `lost_at_least`\n",
@@ -154,8 +172,8 @@ fn a_slip_in_a_scenario_is_answered_with_what_was_meant() {
             "`through`",
         ),
     ] {
-        let (exit, text) = answer(&["check"], ("slip.ron", &scenario(rest)));
+        let (exit, text) = run_on_file(&["check"], ("slip.ron", &scenario(rest)));
         assert_eq!(exit, 3, "{text}");
-        has(&text, &[meant, "1 error\n"]);
+        assert_contains_all(&text, &[suggestion, "1 error\n"]);
     }
 }

@@ -1,15 +1,14 @@
 //! Settings change what the components do.
 
-use crate::{MANIFEST, code, out, prova, with};
+use crate::{MANIFEST, code, dir_with_file, out, prova};
 
 /// The exit code of a scenario, without and with some `--set` options.
-fn codes(name: &str, scenario: &str, options: &[&str]) -> [i32; 2] {
-    let place = with(name, "s.ron", scenario);
+fn exit_codes(name: &str, scenario: &str, options: &[&str]) -> [i32; 2] {
+    let dir = dir_with_file(name, "s.ron", scenario);
     [&[][..], options].map(|options| {
         let options = options.iter().flat_map(|option| ["--set", option]);
-        let words: Vec<&str> =
-            ["run", "s.ron", "--lang", "en"].into_iter().chain(options).collect();
-        let output = prova(&words, &place);
+        let args: Vec<&str> = ["run", "s.ron", "--lang", "en"].into_iter().chain(options).collect();
+        let output = prova(&args, &dir);
         assert!(!out(&output).contains("no scheduler works"), "{}", out(&output));
         code(&output)
     })
@@ -25,7 +24,10 @@ fn a_scheduler_without_leader_election_waits_for_no_lease() {
                     (at: "22s", do: scale("deployment/web", 3))],
             expect: [eventually(that: ready("deployment/web", 3), from: "22s", within: "9s")])"##
     );
-    assert_eq!(codes("no-election", &scenario, &["kube-scheduler.leader-elect=false"]), [1, 0]);
+    assert_eq!(
+        exit_codes("no-election", &scenario, &["kube-scheduler.leader-elect=false"]),
+        [1, 0]
+    );
 }
 
 #[test]
@@ -35,7 +37,7 @@ fn a_limit_of_zero_requests_is_no_limit() {
             expect: [eventually(that: ready("deployment/web", 2))])"##
     );
     let options = ["enable-priority-and-fairness=false", "max-mutating-requests-inflight=0"];
-    assert_eq!(codes("no-limit", &scenario, &options), [0, 0]);
+    assert_eq!(exit_codes("no-limit", &scenario, &options), [0, 0]);
 }
 
 #[test]
@@ -46,5 +48,5 @@ fn a_pending_claim_is_checked_once_in_each_sync_period() {
         r##"(title: "t", until: "40s", cluster: (nodes: [(name: "n")]), apply: [inline(r#"{claim}"#)],
             expect: [count(of: event(reason: "FailedBinding"), at_least: 2, from: "10s")])"##
     );
-    assert_eq!(codes("claim-period", &scenario, &["pvclaimbinder-sync-period=5m"]), [0, 1]);
+    assert_eq!(exit_codes("claim-period", &scenario, &["pvclaimbinder-sync-period=5m"]), [0, 1]);
 }

@@ -2,19 +2,19 @@
 
 use serde_json::Value;
 
-use super::{changes, load};
+use super::{changed_settings, load};
 use crate::{code, folder, out, prova};
 
 const MANUAL: &str = include_str!("../../../book/manual/settings.md");
 
-fn listed(words: &[&str]) -> String {
-    let output = prova(words, &folder("flags"));
-    assert_eq!(code(&output), 0, "{words:?}");
+fn run_ok(args: &[&str]) -> String {
+    let output = prova(args, &folder("flags"));
+    assert_eq!(code(&output), 0, "{args:?}");
     out(&output)
 }
 
 fn catalog() -> Value {
-    serde_json::from_str(&listed(&["settings", "--json"])).unwrap()
+    serde_json::from_str(&run_ok(&["settings", "--json"])).unwrap()
 }
 
 fn full_name(entry: &Value) -> String {
@@ -27,20 +27,20 @@ fn every_setting_is_listed_with_its_source_and_a_default_that_changes_nothing() 
     assert_eq!(catalog["schema"], "prova.settings/1");
     let settings = catalog["settings"].as_array().unwrap();
     assert_eq!(settings.len(), prova::scenario::settings::all().len());
-    assert!(settings.iter().all(|one| !one["source"].as_str().unwrap().is_empty()));
+    assert!(settings.iter().all(|setting| !setting["source"].as_str().unwrap().is_empty()));
     let options: Vec<String> = settings
         .iter()
-        .filter(|one| {
+        .filter(|setting| {
             !["ipvs.minSyncPeriod", "nftables.minSyncPeriod"]
-                .contains(&one["name"].as_str().unwrap())
+                .contains(&setting["name"].as_str().unwrap())
         })
-        .map(|one| format!("{}={}", full_name(one), one["default"].as_str().unwrap()))
+        .map(|setting| format!("{}={}", full_name(setting), setting["default"].as_str().unwrap()))
         .collect();
-    assert_eq!(changes(&options.iter().map(String::as_str).collect::<Vec<_>>()), "");
+    assert_eq!(changed_settings(&options.iter().map(String::as_str).collect::<Vec<_>>()), "");
 }
 
 #[test]
-fn the_listing_tells_real_names_from_provas_own() {
+fn listing_distinguishes_upstream_settings_from_prova_settings() {
     let catalog = catalog();
     for (name, kind) in [
         ("etcd.pre-vote", "flag"),
@@ -50,8 +50,11 @@ fn the_listing_tells_real_names_from_provas_own() {
         ("kube-apiserver.HPAScaleToZero", "feature-gate"),
         ("kube-apiserver.apiserver-read-cost", "prova"),
     ] {
-        let found =
-            catalog["settings"].as_array().unwrap().iter().find(|one| full_name(one) == name);
+        let found = catalog["settings"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .find(|setting| full_name(setting) == name);
         assert_eq!(found.unwrap()["kind"], kind, "{name}");
     }
 }
@@ -60,21 +63,22 @@ fn the_listing_tells_real_names_from_provas_own() {
 fn every_name_that_is_listed_as_not_simulated_is_refused_as_such() {
     let catalog = catalog();
     let others = catalog["not_simulated"].as_array().unwrap().iter();
-    let names: Vec<String> = others.map(|one| full_name(one).replace("Kubernetes.", "")).collect();
+    let names: Vec<String> =
+        others.map(|setting| full_name(setting).replace("Kubernetes.", "")).collect();
     assert!(names.len() > 900, "{}", names.len());
     let options: Vec<String> = names.iter().map(|name| format!("{name}=1")).collect();
     let options: Vec<&str> = options.iter().map(String::as_str).collect();
-    // One load reports only so many findings of one code.
-    let found: Vec<String> = options.chunks(500).flat_map(|some| load("", some).1).collect();
+    // The number of diagnostics per code is limited in each load.
+    let found: Vec<String> = options.chunks(500).flat_map(|chunk| load("", chunk).1).collect();
     assert_eq!(found.len(), names.len());
     assert_eq!(found.iter().find(|line| !line.starts_with("P0457")), None);
 }
 
 #[test]
-fn the_listing_speaks_turkish_and_suggests_a_name() {
-    let turkish = listed(&["ayarlar", "etcd.check"]);
+fn listing_supports_turkish_and_suggests_a_name() {
+    let turkish = run_ok(&["ayarlar", "etcd.check"]);
     assert!(turkish.contains("ÖNTANIMLI") && turkish.contains("Prova'ya özgü  etcd:"), "{turkish}");
-    let typo = listed(&["settings", "electoin-timeout", "--lang", "en"]);
+    let typo = run_ok(&["settings", "electoin-timeout", "--lang", "en"]);
     assert!(typo.starts_with("No setting has") && typo.contains("election-timeout"), "{typo}");
 }
 
@@ -82,12 +86,12 @@ fn the_listing_speaks_turkish_and_suggests_a_name() {
 fn the_manual_shows_what_the_program_prints() {
     let (_, example) = MANUAL.split_once("$ prova ").unwrap();
     let (command, rest) = example.split_once('\n').unwrap();
-    let (shown, _) = rest.split_once("```").unwrap();
-    assert_eq!(listed(&command.split(' ').collect::<Vec<_>>()), shown);
+    let (documented, _) = rest.split_once("```").unwrap();
+    assert_eq!(run_ok(&command.split(' ').collect::<Vec<_>>()), documented);
 }
 
 #[test]
-fn the_tables_of_the_manual_hold() {
+fn settings_tables_in_the_manual_are_correct() {
     // From there on the tables give defaults and the names of bugs.
     let (spellings, _) = MANUAL.split_once("## Raft and its bugs").unwrap();
     let rows = spellings.lines().filter(|line| line.starts_with("| `"));
@@ -99,8 +103,8 @@ fn the_tables_of_the_manual_hold() {
             let (_, found) = load("", &row[..1]);
             assert!(found.len() == 1 && found[0].starts_with(row[1]), "{row:?}: {found:?}");
         } else {
-            assert_ne!(changes(&row[..1]), "", "{row:?}");
-            assert_eq!(changes(&row[..1]), changes(&row[1..]));
+            assert_ne!(changed_settings(&row[..1]), "", "{row:?}");
+            assert_eq!(changed_settings(&row[..1]), changed_settings(&row[1..]));
         }
     }
 }

@@ -21,11 +21,18 @@ fn load(in_file: &str, options: &[&str]) -> (Option<Plan>, Vec<String>) {
     let overrides = Overrides { settings, ..Overrides::default() };
     let loaded =
         scenario::load(&["t.ron"], &overrides, &InMemorySources::new().with("t.ron", &text));
-    let found = loaded.diagnostics.iter().filter(|found| found.severity != Severity::Note);
-    let found =
-        found.map(|it| format!("{} {} {:?}", it.code.code, it.message(Lang::En), it.suggestions));
-    let found = found.collect();
-    (loaded.value, found)
+    let diagnostics =
+        loaded.diagnostics.iter().filter(|diagnostic| diagnostic.severity != Severity::Note);
+    let diagnostics = diagnostics.map(|diagnostic| {
+        format!(
+            "{} {} {:?}",
+            diagnostic.code.code,
+            diagnostic.message(Lang::En),
+            diagnostic.suggestions
+        )
+    });
+    let diagnostics = diagnostics.collect();
+    (loaded.value, diagnostics)
 }
 
 /// `name=value` options as the entries of a scenario.
@@ -35,16 +42,16 @@ fn entries(options: &[&str]) -> String {
 }
 
 fn configs(in_file: &str, options: &[&str]) -> Configs {
-    let (plan, found) = load(in_file, options);
-    assert_eq!(found, [""; 0], "{in_file} {options:?}");
+    let (plan, diagnostics) = load(in_file, options);
+    assert_eq!(diagnostics, [""; 0], "{in_file} {options:?}");
     Configs::of(&build_cluster_spec(&plan.unwrap())).unwrap()
 }
 
-/// What these options change in the components, which must be the same when a scenario says it.
-fn changes(options: &[&str]) -> String {
-    let [set, written] = [configs("", options), configs(&entries(options), &[])]
+/// The settings that these options change. Asserts that a scenario file gives the same result.
+fn changed_settings(options: &[&str]) -> String {
+    let [set, from_file] = [configs("", options), configs(&entries(options), &[])]
         .map(|configs| prova::cluster::settings(&configs));
-    assert_eq!(set, written, "{options:?}");
+    assert_eq!(set, from_file, "{options:?}");
     let defaults = prova::cluster::settings(&Configs::default());
     let changed = set.iter().filter(|setting| !defaults.contains(setting));
     let changed = changed.map(|(component, flag, _, value)| format!("{component}.{flag}={value}"));
@@ -58,12 +65,12 @@ fn the_command_line_wins_over_the_file_under_any_name() {
     let list = r#""eviction-hard": "memory.available<1Gi,nodefs.available<20%""#;
     let kubelet = configs(list, &["evictionHard.nodefs.available=30%"]).kubelet;
     assert_eq!((kubelet.eviction_hard_memory, kubelet.eviction_hard_nodefs), (1 << 30, 30));
-    let mended = configs(r#""podInitialBackoffSeconds": 20"#, &["podMaxBackoffSeconds=30"]);
-    assert_eq!(mended.scheduler.pod_max_backoff_seconds, 30);
+    let fixed = configs(r#""podInitialBackoffSeconds": 20"#, &["podMaxBackoffSeconds=30"]);
+    assert_eq!(fixed.scheduler.pod_max_backoff_seconds, 30);
 }
 
 #[test]
-fn a_switch_without_a_value_is_on() {
+fn boolean_flag_without_a_value_is_true() {
     assert!(configs(r#""pre-vote": false"#, &["--pre-vote"]).etcd.pre_vote);
 }
 
@@ -81,7 +88,10 @@ fn a_list_is_written_into_a_scenario_as_its_settings() {
 
 #[test]
 fn leader_elect_alone_still_means_the_controller_manager() {
-    assert_eq!(changes(&["leader-elect=false"]), "kube-controller-manager.leader-elect=false");
+    assert_eq!(
+        changed_settings(&["leader-elect=false"]),
+        "kube-controller-manager.leader-elect=false"
+    );
     let mut configs = Configs::default();
     assert_eq!(configs.set("leader-elect", "false"), Ok(()));
     assert!(!configs.controllers.leader_elect);

@@ -1,9 +1,9 @@
-//! What cannot be set is refused with its real cause.
+//! Invalid and unsupported settings are rejected with a specific reason.
 
 use super::{entries, load};
 use crate::{code, err, folder, out, prova};
 
-/// The one diagnostic for these options, which must be the same when a scenario says it.
+/// The only diagnostic for these options. Asserts that a scenario file gives the same one.
 fn diagnostic(options: &[&str], is_refused: bool) -> String {
     let (plan, found) = load("", options);
     assert_eq!(found, load(&entries(options), &[]).1);
@@ -12,14 +12,14 @@ fn diagnostic(options: &[&str], is_refused: bool) -> String {
 }
 
 fn assert_refused(cases: &[(&str, &str)]) {
-    for (options, said) in cases {
+    for (options, expected) in cases {
         let found = diagnostic(&options.split(' ').collect::<Vec<_>>(), true);
-        assert!(found.contains(said), "{options}: {found}");
+        assert!(found.contains(expected), "{options}: {found}");
     }
 }
 
 #[test]
-fn a_real_name_that_is_not_simulated_is_called_that() {
+fn unsupported_upstream_setting_is_reported_as_not_simulated() {
     assert_refused(&[
         ("audit-log-path=-", "P0457 `audit-log-path` is a real flag of kube-apiserver, but"),
         ("--auto-compaction-mode=periodic", "real flag of etcd,"),
@@ -73,7 +73,7 @@ fn a_typo_gets_a_suggestion() {
 }
 
 #[test]
-fn a_real_value_that_is_not_simulated_is_called_that() {
+fn unsupported_upstream_value_is_reported_as_not_simulated() {
     assert_refused(&[
         ("eviction-hard=memory.available<5%", "P0458"),
         ("eviction-hard=pid.available<50", "P0458"),
@@ -87,7 +87,7 @@ fn a_real_value_that_is_not_simulated_is_called_that() {
 }
 
 #[test]
-fn values_with_which_the_real_component_does_not_start_are_refused() {
+fn values_that_fail_upstream_validation_are_rejected() {
     assert_refused(&[
         ("election-timeout=60s", "P0460 `election-timeout` can be no more than 50s"),
         ("election-timeout=50001", "P0460"),
@@ -120,7 +120,7 @@ fn values_with_which_the_real_component_does_not_start_are_refused() {
 
 #[test]
 fn a_value_that_has_no_effect_or_another_meaning_gets_a_warning() {
-    for (option, said) in [
+    for (option, expected) in [
         (
             "ipvs-min-sync-period=5s",
             "P0463 `ipvs.minSyncPeriod` has no effect with `proxy-mode=iptables`",
@@ -128,7 +128,7 @@ fn a_value_that_has_no_effect_or_another_meaning_gets_a_warning() {
         ("systemReserved.cpu=2", "P0464"),
         ("heartbeat-interval=500", "P0477"),
     ] {
-        assert!(diagnostic(&[option], false).starts_with(said), "{option}");
+        assert!(diagnostic(&[option], false).starts_with(expected), "{option}");
     }
     let (_, found) = load(r#""max-pods": 5, "maxPods": 6"#, &[]);
     assert_eq!(found, ["P0463 `max-pods` has no effect with `maxPods=6` []"]);
@@ -136,27 +136,27 @@ fn a_value_that_has_no_effect_or_another_meaning_gets_a_warning() {
 
 #[test]
 fn the_command_line_shows_the_option_that_is_refused() {
-    let words = ["run", "node-failure", "--lang", "en", "--set", "--podInitialBackoffSeconds=11"];
-    let refused = prova(&words, &folder("flags"));
+    let args = ["run", "node-failure", "--lang", "en", "--set", "--podInitialBackoffSeconds=11"];
+    let refused = prova(&args, &folder("flags"));
     assert_eq!(code(&refused), 3);
-    let said = err(&refused);
+    let stderr = err(&refused);
     assert!(
-        said.contains("P0459") && said.contains("--set --podInitialBackoffSeconds=11"),
-        "{said}"
+        stderr.contains("P0459") && stderr.contains("--set --podInitialBackoffSeconds=11"),
+        "{stderr}"
     );
 }
 
 #[test]
-fn the_dashboard_says_the_same() {
-    for (setting, said) in [
+fn dashboard_reports_the_same_setting_errors() {
+    for (setting, expected) in [
         ("audit-log-path=x", "is a real flag of kube-apiserver"),
         ("max-pod=5", "did you mean: max"),
         ("podInitialBackoffSeconds=11", "a real kube-scheduler does not start"),
         ("eviction-hard=memory.available<1Gi enter f", "evictionHard.memory.available"),
     ] {
         let keys = format!(": set space {setting} enter");
-        let words = ["frame", "--lang", "en", "--size", "200x40", "--until", "5s", "--keys", &keys];
-        let shown = out(&prova(&words, &folder("flags")));
-        assert!(shown.contains(said), "{setting}:\n{shown}");
+        let args = ["frame", "--lang", "en", "--size", "200x40", "--until", "5s", "--keys", &keys];
+        let frame = out(&prova(&args, &folder("flags")));
+        assert!(frame.contains(expected), "{setting}:\n{frame}");
     }
 }

@@ -1,6 +1,6 @@
 //! Names and values are accepted as the real components spell them.
 
-use super::{changes, configs};
+use super::{changed_settings, configs};
 
 #[test]
 fn values_are_read_as_the_real_components_read_them() {
@@ -39,7 +39,7 @@ fn values_are_read_as_the_real_components_read_them() {
         (&["snapshot-count=0", "proxy-mode=", "cloud-provider="], ""),
     ];
     for (options, changed) in cases {
-        assert_eq!(changes(options), *changed);
+        assert_eq!(changed_settings(options), *changed);
     }
 }
 
@@ -54,7 +54,7 @@ fn the_spellings_of_the_first_release_keep_their_meaning() {
         ("clientConnection.qps=7", "kube-proxy.clientConnection.qps=7"),
         ("anonymous-auth=false", "kube-apiserver.anonymous-auth=false"),
     ] {
-        assert_eq!(changes(&[option]), changed);
+        assert_eq!(changed_settings(&[option]), changed);
     }
 }
 
@@ -68,7 +68,7 @@ fn a_flag_and_its_configuration_field_are_one_setting() {
         ("experimental-snapshot-catchup-entries=9", "etcd.snapshot-catchup-entries=9"),
         ("pvclaimbinder-sync-period=1m", "kube-controller-manager.pvclaimbinder-sync-period=1m"),
     ] {
-        assert_eq!(changes(&[option]), changed);
+        assert_eq!(changed_settings(&[option]), changed);
     }
     let period = |options: &[&str]| configs("", options).proxy.min_sync_period.as_millis();
     assert_eq!(period(&["iptables-min-sync-period=5s"]), 5000);
@@ -76,7 +76,7 @@ fn a_flag_and_its_configuration_field_are_one_setting() {
 }
 
 #[test]
-fn a_list_of_hard_thresholds_turns_off_those_that_it_leaves_out() {
+fn eviction_hard_list_disables_omitted_thresholds() {
     let kubelet =
         configs("", &["eviction-hard=memory.available<1Gi, nodefs.inodesFree<7%"]).kubelet;
     assert_eq!((kubelet.eviction_hard_memory, kubelet.eviction_hard_inodes), (1 << 30, 7));
@@ -84,23 +84,23 @@ fn a_list_of_hard_thresholds_turns_off_those_that_it_leaves_out() {
     let soft =
         ["eviction-soft=memory.available<1Ki", "eviction-soft-grace-period=memory.available=90s"];
     assert_eq!(
-        changes(&soft),
+        changed_settings(&soft),
         "kubelet.evictionSoft.memory.available=1024 kubelet.evictionSoftGracePeriod.memory.available=1m30s"
     );
 }
 
 #[test]
-fn what_is_reserved_for_kubernetes_and_for_the_system_adds_up() {
+fn kube_reserved_and_system_reserved_are_summed() {
     assert_eq!(
-        changes(&["kube-reserved=cpu=1,memory=1Ki", "system-reserved=cpu=2,memory=1k"]),
+        changed_settings(&["kube-reserved=cpu=1,memory=1Ki", "system-reserved=cpu=2,memory=1k"]),
         "kubelet.systemReserved.cpu=3000 kubelet.systemReserved.memory=2024"
     );
 }
 
 #[test]
-fn a_feature_gate_reaches_the_components_that_are_meant() {
+fn feature_gate_applies_to_the_selected_components() {
     assert_eq!(
-        changes(&["feature-gates=NodeDeclaredFeatures=false,kube:HPAScaleToZero=false"]),
+        changed_settings(&["feature-gates=NodeDeclaredFeatures=false,kube:HPAScaleToZero=false"]),
         "kube-apiserver.HPAScaleToZero=false kube-scheduler.NodeDeclaredFeatures=false \
          kubelet.NodeDeclaredFeatures=false"
     );
@@ -108,13 +108,13 @@ fn a_feature_gate_reaches_the_components_that_are_meant() {
         "kubelet.feature-gates=NodeDeclaredFeatures=0",
         "kubelet.featureGates.NodeDeclaredFeatures=false",
     ] {
-        assert_eq!(changes(&[option]), "kubelet.NodeDeclaredFeatures=false");
+        assert_eq!(changed_settings(&[option]), "kubelet.NodeDeclaredFeatures=false");
     }
 }
 
 #[test]
 fn a_list_of_enabled_plugins_replaces_that_of_kubeadm() {
-    assert_eq!(changes(&["enable-admission-plugins=NodeRestriction,LimitRanger"]), "");
+    assert_eq!(changed_settings(&["enable-admission-plugins=NodeRestriction,LimitRanger"]), "");
     let options = ["enable-admission-plugins=LimitRanger", "disable-admission-plugins=Priority"];
     let disabled = configs("", &options).apiserver.disabled_plugins;
     assert!(disabled.contains("NodeRestriction") && disabled.contains("Priority"));

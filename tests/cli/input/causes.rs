@@ -1,9 +1,9 @@
-//! An error names its cause once, at its place, and quotes nothing of what is no manifest.
+//! Each error is reported once, with its cause and location, and never quotes non-manifest content.
 
-use super::{SETTINGS, WEB, checked, manifest, scenario_with};
+use super::{CONFIG_MAP, WEB, check_files, check_manifest, check_scenario};
 
 #[test]
-fn a_pasted_character_is_the_one_finding_of_a_manifest() {
+fn pasted_unicode_character_gives_exactly_one_diagnostic() {
     let rows = [
         ("  ", "\u{a0}\u{a0}", "P0116 4:1"),
         ("  ", "\u{2003}\u{2003}", "P0119 4:1"),
@@ -16,38 +16,38 @@ fn a_pasted_character_is_the_one_finding_of_a_manifest() {
         ("1.27\"", "1.27”", "P0120 19:29"),
         ("- name", "– name", "P0121 18:9"),
     ];
-    for (right, wrong, finding) in rows {
-        let found = manifest(&WEB.replace(right, wrong));
-        assert_eq!(found.findings, [finding], "{wrong:?}\n{}", found.shown);
+    for (right, wrong, diagnostic) in rows {
+        let result = check_manifest(&WEB.replace(right, wrong));
+        assert_eq!(result.diagnostics, [diagnostic], "{wrong:?}\n{}", result.rendered);
     }
 }
 
 #[test]
-fn a_character_in_prose_is_not_blamed_and_other_errors_stay() {
+fn unicode_in_prose_is_allowed_and_other_errors_are_still_reported() {
     let prose = WEB.replace("\"Mağaza önü\"", "Note\u{a0}:\u{a0}il dit “oui” – 5\u{a0}€");
-    assert_eq!(manifest(&prose).findings, [""; 0]);
-    assert_eq!(manifest(&prose.replace("replicas", "replcas")).findings, ["P0201 8:3"]);
+    assert_eq!(check_manifest(&prose).diagnostics, [""; 0]);
+    assert_eq!(check_manifest(&prose.replace("replicas", "replcas")).diagnostics, ["P0201 8:3"]);
     let both = WEB.replace("replicas: 2", "replicas: 2\u{a0}").replace("image", "imagee");
-    let found = manifest(&both).findings;
-    assert!(found[0] == "P0116 8:14" && found.contains(&"P0201 19:11".to_owned()), "{found:?}");
+    let result = check_manifest(&both).diagnostics;
+    assert!(result[0] == "P0116 8:14" && result.contains(&"P0201 19:11".to_owned()), "{result:?}");
 }
 
 #[test]
-fn a_lookalike_that_kubectl_would_send_is_warned_of() {
+fn lookalike_character_accepted_by_kubectl_gets_a_warning() {
     for (image, name) in [
         ("“nginx:1.27”", "curly quotes"),
         ("\"nginx\u{200b}:1.27\"", "zero-width space"),
         ("nginx:1.27\u{a0}", "no-break space"),
     ] {
-        let found = manifest(&WEB.replace("\"nginx:1.27\"", image));
-        assert!(found.is_accepted && found.shown.contains(name), "{}", found.shown);
-        assert_eq!(found.findings, ["P0122 19:18"]);
+        let result = check_manifest(&WEB.replace("\"nginx:1.27\"", image));
+        assert!(result.is_accepted && result.rendered.contains(name), "{}", result.rendered);
+        assert_eq!(result.diagnostics, ["P0122 19:18"]);
     }
 }
 
 #[test]
-fn a_pasted_character_is_named_in_a_scenario() {
-    for (fields, finding) in [
+fn pasted_unicode_character_in_a_scenario_is_reported() {
+    for (fields, diagnostic) in [
         ("until: “2m”, notes: “a”", "P0120 1:21"),
         ("until: \"2m”,\nnotes: \"a\"", "P0120 1:24"),
         ("\u{200b}until: \"2m\", se\u{200b}ed: 1", "P0119 1:14"),
@@ -56,36 +56,46 @@ fn a_pasted_character_is_named_in_a_scenario() {
             "P0116 5:1",
         ),
     ] {
-        let found = scenario_with(fields);
-        assert_eq!(found.findings, [finding], "{}", found.shown);
+        let result = check_scenario(fields);
+        assert_eq!(result.diagnostics, [diagnostic], "{}", result.rendered);
     }
-    assert!(scenario_with("until: \"2m\u{200b}\"").shown.contains("U+200B"));
-    assert_eq!(checked(&[("a.ron", "```ron\n(title: \"t\")\n```\n")]).findings, ["P0115 1:1"]);
+    assert!(check_scenario("until: \"2m\u{200b}\"").rendered.contains("U+200B"));
+    assert_eq!(
+        check_files(&[("a.ron", "```ron\n(title: \"t\")\n```\n")]).diagnostics,
+        ["P0115 1:1"]
+    );
 }
 
 #[test]
-fn fences_and_foreign_comments_are_named() {
-    assert_eq!(manifest(&format!("```yaml\n{WEB}---\n{WEB}```\n")).findings, ["P0115 1:1"]);
+fn markdown_fences_and_slash_comments_are_reported() {
     assert_eq!(
-        manifest(&WEB.replace("  replicas", "  // two\n  replicas")).findings,
+        check_manifest(&format!("```yaml\n{WEB}---\n{WEB}```\n")).diagnostics,
+        ["P0115 1:1"]
+    );
+    assert_eq!(
+        check_manifest(&WEB.replace("  replicas", "  // two\n  replicas")).diagnostics,
         ["P0127 8:3"]
     );
-    assert_eq!(manifest("// exported\n{\n  \"kind\": \"Pod\"\n}\n").findings, ["P0127 1:1"]);
+    assert_eq!(
+        check_manifest("// exported\n{\n  \"kind\": \"Pod\"\n}\n").diagnostics,
+        ["P0127 1:1"]
+    );
 }
 
 #[test]
-fn lines_of_helm_are_named() {
+fn helm_status_lines_are_reported() {
     let pulled = "Pulled: example.com/web:1\nDigest: sha256:ab\n---\n";
-    assert_eq!(manifest(&format!("{pulled}{WEB}")).findings, ["P0123 1:1"]);
-    assert_eq!(manifest(&format!("{SETTINGS}{pulled}{WEB}")).findings, ["P0123 4:1"]);
+    assert_eq!(check_manifest(&format!("{pulled}{WEB}")).diagnostics, ["P0123 1:1"]);
+    assert_eq!(check_manifest(&format!("{CONFIG_MAP}{pulled}{WEB}")).diagnostics, ["P0123 4:1"]);
     let dry_run =
         format!("NAME: web\nLAST DEPLOYED: now\nMANIFEST:\n---\n{WEB}\nNOTES:\n1. Get it:\n  x\n");
-    assert_eq!(manifest(&dry_run).findings, ["P0123 2:1"]);
+    assert_eq!(check_manifest(&dry_run).diagnostics, ["P0123 2:1"]);
 }
 
 #[test]
-fn a_scenario_shows_no_line_of_what_is_no_manifest() {
-    let quoting = format!("hunter2: 1\nhunter2: !hunter2 a\n---\nhunter2\n---\n{SETTINGS}dta: 1\n");
+fn diagnostics_never_quote_non_manifest_files() {
+    let quoting =
+        format!("hunter2: 1\nhunter2: !hunter2 a\n---\nhunter2\n---\n{CONFIG_MAP}dta: 1\n");
     for notes in ["password: hunter2\n", "hunter2: a: b\n", "{\"hunter2\": 1}", &quoting] {
         for fields in [
             "apply: [\"../notes.txt\"]",
@@ -94,10 +104,14 @@ fn a_scenario_shows_no_line_of_what_is_no_manifest() {
             "cluster: (from: \"../notes.txt\")",
         ] {
             let scenario = format!("(title: \"t\", {fields})");
-            let found = checked(&[("a.ron", &scenario), ("../notes.txt", notes)]);
-            assert!(!found.is_accepted && !found.shown.contains("hunter2"), "{}", found.shown);
+            let result = check_files(&[("a.ron", &scenario), ("../notes.txt", notes)]);
+            assert!(
+                !result.is_accepted && !result.rendered.contains("hunter2"),
+                "{}",
+                result.rendered
+            );
         }
     }
-    let found = checked(&[("a.ron", "(title: \"t\", apply: [\"b\"])"), ("b", &quoting)]);
-    assert!(found.shown.contains("| dta: 1"), "its manifests are quoted: {}", found.shown);
+    let result = check_files(&[("a.ron", "(title: \"t\", apply: [\"b\"])"), ("b", &quoting)]);
+    assert!(result.rendered.contains("| dta: 1"), "its manifests are quoted: {}", result.rendered);
 }

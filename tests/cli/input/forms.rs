@@ -6,31 +6,31 @@ use std::process::Stdio;
 use prova::scenario::text_encoding::decode;
 use serde_json::json;
 
-use super::{SETTINGS, WEB, checked, manifest, parsed};
+use super::{CONFIG_MAP, WEB, check_files, check_manifest, parse_documents};
 use crate::{code, err, folder, out, prova};
 
 fn utf16(text: &str, unit: fn(u16) -> [u8; 2]) -> Vec<u8> {
     text.encode_utf16().flat_map(unit).collect()
 }
 
-/// As Windows PowerShell's `>` writes.
-fn redirected(text: &str) -> Vec<u8> {
+/// Encodes text like Windows PowerShell's `>`.
+fn powershell_encode(text: &str) -> Vec<u8> {
     utf16(&format!("\u{feff}{}", text.replace('\n', "\r\n")), u16::to_le_bytes)
 }
 
 #[test]
 fn every_encoding_gives_the_same_text() {
     let text = "name: “Iğdır’da İŞ, ÇÖĞÜş” – 5 €\nkind: x\n";
-    let marked = format!("\u{feff}{text}");
+    let with_bom = format!("\u{feff}{text}");
     let windows =
         b"name: \x93I\xf0d\xfdr\x92da \xdd\xde, \xc7\xd6\xd0\xdc\xfe\x94 \x96 5 \x80\nkind: x\n";
     let rows = [
         (text.as_bytes().to_vec(), None),
-        (marked.as_bytes().to_vec(), None),
+        (with_bom.as_bytes().to_vec(), None),
         (text.replace('\n', "\r").into_bytes(), None),
-        (utf16(&marked, u16::to_le_bytes), None),
-        (utf16(&marked, u16::to_be_bytes), None),
-        (marked.chars().flat_map(|it| u32::from(it).to_le_bytes()).collect(), None),
+        (utf16(&with_bom, u16::to_le_bytes), None),
+        (utf16(&with_bom, u16::to_be_bytes), None),
+        (with_bom.chars().flat_map(|ch| u32::from(ch).to_le_bytes()).collect(), None),
         (utf16(text, u16::to_le_bytes), Some("UTF-16")),
         (utf16(text, u16::to_be_bytes), Some("UTF-16")),
         (windows.to_vec(), Some("Windows-1254")),
@@ -44,18 +44,18 @@ fn every_encoding_gives_the_same_text() {
 
 #[test]
 fn a_guessed_encoding_is_named_and_a_mixed_one_is_refused() {
-    let place = folder("input-encodings");
+    let dir = folder("input-encodings");
     let check = |bytes: &[u8]| {
-        std::fs::write(place.join("a.yaml"), bytes).unwrap();
-        let output = prova(&["check", "a.yaml", "--lang", "en"], &place);
+        std::fs::write(dir.join("a.yaml"), bytes).unwrap();
+        let output = prova(&["check", "a.yaml", "--lang", "en"], &dir);
         (code(&output), out(&output) + &err(&output))
     };
-    let (exit, said) = check(&[b"# ma\xf0aza\n", SETTINGS.as_bytes()].concat());
-    assert!(exit == 0 && said.contains("read as Windows-1254"), "{said}");
-    let (exit, said) = check(&utf16(WEB, u16::to_le_bytes));
-    assert!(exit == 0 && said.contains("read as UTF-16"), "{said}");
-    let (exit, said) = check(&[SETTINGS.as_bytes(), &utf16(WEB, u16::to_le_bytes)].concat());
-    assert!(exit == 3 && said.contains("P0009") && said.contains("a.yaml:4:2"), "{said}");
+    let (exit, printed) = check(&[b"# ma\xf0aza\n", CONFIG_MAP.as_bytes()].concat());
+    assert!(exit == 0 && printed.contains("read as Windows-1254"), "{printed}");
+    let (exit, printed) = check(&utf16(WEB, u16::to_le_bytes));
+    assert!(exit == 0 && printed.contains("read as UTF-16"), "{printed}");
+    let (exit, printed) = check(&[CONFIG_MAP.as_bytes(), &utf16(WEB, u16::to_le_bytes)].concat());
+    assert!(exit == 3 && printed.contains("P0009") && printed.contains("a.yaml:4:2"), "{printed}");
 }
 
 /// The values are those that `kubectl annotate --local` 1.32 prints.
@@ -76,94 +76,110 @@ fn yaml_is_read_as_kubectl_reads_it() {
         ("{\"<<\": {a: 1}}", json!({"<<": {"a": 1}})),
     ];
     for (text, value) in rows {
-        assert_eq!(parsed(&format!("v: {text}\n")), (vec![json!({"v": value})], vec![]), "{text}");
+        assert_eq!(
+            parse_documents(&format!("v: {text}\n")),
+            (vec![json!({"v": value})], vec![]),
+            "{text}"
+        );
     }
-    assert_eq!(parsed("a: 1\n---#c\na: 2\n").0, [json!({"a": 1}), json!({"a": 2})]);
-    assert_eq!(parsed("%YAML 1.1\n# c\n---\na: 1\n"), (vec![json!({"a": 1})], vec![]));
-    assert_eq!(parsed("a: !!int x\nb: !!binary '?'\n").1, ["P0125", "P0125"]);
+    assert_eq!(parse_documents("a: 1\n---#c\na: 2\n").0, [json!({"a": 1}), json!({"a": 2})]);
+    assert_eq!(parse_documents("%YAML 1.1\n# c\n---\na: 1\n"), (vec![json!({"a": 1})], vec![]));
+    assert_eq!(parse_documents("a: !!int x\nb: !!binary '?'\n").1, ["P0125", "P0125"]);
 }
 
 #[test]
 fn unquoted_keys_change_as_for_kubectl_with_a_warning() {
-    let (read, codes) = parsed("on: 1\nNo: 2\n010: 3\n1.50: 4\n12e34: 5\n'y': 6\n7: 7\n");
+    let (read, codes) = parse_documents("on: 1\nNo: 2\n010: 3\n1.50: 4\n12e34: 5\n'y': 6\n7: 7\n");
     let keys = json!({"true": 1, "false": 2, "8": 3, "1.5": 4, "1.2e+35": 5, "y": 6, "7": 7});
     assert_eq!((read, codes), (vec![keys], vec!["P0124"; 5]));
 }
 
 #[test]
-fn a_commit_hash_that_is_a_number_is_no_label_and_a_quantity_may_have_an_exponent() {
-    let labelled = manifest(&WEB.replace("  annotations:", "  labels: {c: 12e34}\n  annotations:"));
-    assert!(!labelled.is_accepted && labelled.shown.contains("12e34"), "{}", labelled.shown);
-    let sized = manifest(&format!("{WEB}          resources: {{requests: {{memory: 129e6}}}}\n"));
-    assert!(sized.is_accepted, "{}", sized.shown);
+fn exponent_notation_is_invalid_in_a_label_but_valid_in_a_quantity() {
+    let labelled =
+        check_manifest(&WEB.replace("  annotations:", "  labels: {c: 12e34}\n  annotations:"));
+    assert!(!labelled.is_accepted && labelled.rendered.contains("12e34"), "{}", labelled.rendered);
+    let sized =
+        check_manifest(&format!("{WEB}          resources: {{requests: {{memory: 129e6}}}}\n"));
+    assert!(sized.is_accepted, "{}", sized.rendered);
 }
 
 #[test]
 fn a_foreign_tag_is_dropped_with_a_warning() {
-    let tagged = manifest(&format!("{SETTINGS}data: {{a: !vault 12}}\n"));
-    assert!(tagged.is_accepted && tagged.shown.contains("warning[P0112]"), "{}", tagged.shown);
+    let tagged = check_manifest(&format!("{CONFIG_MAP}data: {{a: !vault 12}}\n"));
+    assert!(
+        tagged.is_accepted && tagged.rendered.contains("warning[P0112]"),
+        "{}",
+        tagged.rendered
+    );
 }
 
 #[test]
-fn json_has_surrogate_pairs_and_objects_one_after_another() {
+fn json_supports_surrogate_pairs_and_concatenated_objects() {
     let text = r#"{"a": "\ud83d\ude00 \ud83d \/\u011f\n"}{"a": [1e3, true]}
         {"a"
          : {}}"#;
     let read = vec![json!({"a": "😀 \u{fffd} /ğ\n"}), json!({"a": [1000, true]}), json!({"a": {}})];
-    assert_eq!(parsed(text), (read, vec![]));
-    assert_eq!(parsed("{a: 1}\n---\n{\"b\": 2}").0, [json!({"a": 1}), json!({"b": 2})]);
-    let broken = manifest("{\"a\": \"\\ud83d\\ude00\"}\n{\"b\": 1\n \"c\": 2}\n");
-    assert_eq!(broken.findings, ["P0126 3:2"], "{}", broken.shown);
+    assert_eq!(parse_documents(text), (read, vec![]));
+    assert_eq!(parse_documents("{a: 1}\n---\n{\"b\": 2}").0, [json!({"a": 1}), json!({"b": 2})]);
+    let broken = check_manifest("{\"a\": \"\\ud83d\\ude00\"}\n{\"b\": 1\n \"c\": 2}\n");
+    assert_eq!(broken.diagnostics, ["P0126 3:2"], "{}", broken.rendered);
 }
 
 #[test]
-fn a_named_file_may_have_any_ending() {
+fn explicit_file_may_have_any_extension() {
     for name in ["web.yaml.txt", "web", "web.tpl"] {
-        assert!(checked(&[(name, WEB)]).is_accepted, "{name}");
+        assert!(check_files(&[(name, WEB)]).is_accepted, "{name}");
     }
-    assert!(checked(&[("a.ron.txt", "(title: \"t\")")]).is_accepted);
-    assert_eq!(checked(&[("notes.txt", "buy: milk")]).findings, ["P0005 1:1"]);
+    assert!(check_files(&[("a.ron.txt", "(title: \"t\")")]).is_accepted);
+    assert_eq!(check_files(&[("notes.txt", "buy: milk")]).diagnostics, ["P0005 1:1"]);
 }
 
 #[test]
-fn pipes_are_read_once_and_known_by_what_they_hold() {
+fn piped_input_is_read_once_and_detected_by_content() {
     let scenario = "\u{feff}/* two\n lines */ (title: \"t\", until: \"6s\")";
     let names: &[&str] = if cfg!(unix) { &["-", "/dev/stdin", "/dev/fd/0"] } else { &["-"] };
     for name in names {
-        for (bytes, known) in [(redirected(WEB), "stdin.yaml"), (scenario.into(), "stdin.ron")] {
+        for (bytes, file_name) in
+            [(powershell_encode(WEB), "stdin.yaml"), (scenario.into(), "stdin.ron")]
+        {
             let mut command = crate::program::command();
             command.args(["check", name]).stdin(Stdio::piped()).stdout(Stdio::piped());
             let mut child = command.spawn().unwrap();
             child.stdin.take().unwrap().write_all(&bytes).unwrap();
             let output = child.wait_with_output().unwrap();
-            assert!(code(&output) == 0 && out(&output).contains(known), "{name}: {}", out(&output));
+            assert!(
+                code(&output) == 0 && out(&output).contains(file_name),
+                "{name}: {}",
+                out(&output)
+            );
         }
     }
 }
 
 #[test]
 fn traces_keys_and_progress_are_read_in_utf16() {
-    let place = folder("input-own-files");
-    std::fs::remove_dir_all(&place).unwrap();
-    std::fs::create_dir_all(place.join(".prova")).unwrap();
+    let dir = folder("input-own-files");
+    std::fs::remove_dir_all(&dir).unwrap();
+    std::fs::create_dir_all(dir.join(".prova")).unwrap();
     let save_again = |name: &str| {
-        let text = std::fs::read_to_string(place.join(name)).unwrap();
-        std::fs::write(place.join(name), redirected(&text)).unwrap();
+        let text = std::fs::read_to_string(dir.join(name)).unwrap();
+        std::fs::write(dir.join(name), powershell_encode(&text)).unwrap();
     };
-    std::fs::write(place.join("a.ron"), "(title: \"ğ\", until: \"6s\")").unwrap();
-    prova(&["run", "a.ron", "--trace", "t.jsonl"], &place);
+    std::fs::write(dir.join("a.ron"), "(title: \"ğ\", until: \"6s\")").unwrap();
+    prova(&["run", "a.ron", "--trace", "t.jsonl"], &dir);
     save_again("t.jsonl");
-    let replayed = prova(&["replay", "t.jsonl"], &place);
+    let replayed = prova(&["replay", "t.jsonl"], &dir);
     assert_eq!(code(&replayed), 0, "{}", err(&replayed));
 
-    std::fs::write(place.join(".prova/tuslar.ron"), redirected("(keys: {\"play\": [\"p\"]})"))
+    std::fs::write(dir.join(".prova/tuslar.ron"), powershell_encode("(keys: {\"play\": [\"p\"]})"))
         .unwrap();
-    let opened = prova(&["dashboard", "a.ron", "--plain"], &place);
+    let opened = prova(&["dashboard", "a.ron", "--plain"], &dir);
     assert!(!(out(&opened) + &err(&opened)).contains("tuslar.ron"), "{}", err(&opened));
 
-    prova(&["learn", "14-b", "--hint"], &place);
+    prova(&["learn", "14-b", "--hint"], &dir);
     save_again(".prova/ilerleme.ron");
-    prova(&["learn", "14-b", "--hint"], &place);
-    let progress = std::fs::read_to_string(place.join(".prova/ilerleme.ron")).unwrap();
+    prova(&["learn", "14-b", "--hint"], &dir);
+    let progress = std::fs::read_to_string(dir.join(".prova/ilerleme.ron")).unwrap();
     assert!(progress.contains("hint: 2"), "{progress}");
 }

@@ -1,11 +1,11 @@
-//! The limits: what lies beyond them is refused, and the largest real cluster lies within them.
+//! Input that exceeds a limit is rejected, and the largest supported cluster is within the limits.
 
 use prova::scenario::limits::{
     self, DOCUMENTS, FILE_BYTES, FINDINGS_SHOWN, OBJECT_BYTES, OBJECT_VALUES, SCALAR_BYTES,
 };
 use serde_json::json;
 
-use super::{SETTINGS, checked, manifest, parsed, scenario_with};
+use super::{CONFIG_MAP, check_files, check_manifest, check_scenario, parse_documents};
 use crate::{code, err, folder, prova};
 
 #[test]
@@ -13,7 +13,8 @@ fn the_manual_lists_every_limit_with_its_value() {
     let rows = include_str!("../../../book/manual/limits.md").lines().filter_map(|line| {
         let mut cells = line.strip_prefix("| `")?.split('|');
         let (name, value) = (cells.next()?.trim_matches([' ', '`']), cells.next()?.trim());
-        let (number, unit) = value.strip_suffix(" MiB").map_or((value, 1), |it| (it, 1 << 20));
+        let (number, unit) =
+            value.strip_suffix(" MiB").map_or((value, 1), |number| (number, 1 << 20));
         Some((name, number.replace(',', "").parse::<u128>().unwrap() * unit))
     });
     assert_eq!(rows.collect::<Vec<_>>(), limits::ALL);
@@ -23,10 +24,14 @@ fn the_manual_lists_every_limit_with_its_value() {
 /// of JSON as `kubectl` indents it.
 #[test]
 fn the_limits_of_a_file_admit_the_largest_supported_cluster() {
-    let of = |name| limits::ALL.iter().find(|(own, _)| *own == name).unwrap().1;
-    assert!(of("FILE_BYTES") > 1_400_000_000 && of("DOCUMENTS") > 200_750 && of("NODES") > 5_000);
+    let limit = |name| limits::ALL.iter().find(|(key, _)| *key == name).unwrap().1;
+    assert!(
+        limit("FILE_BYTES") > 1_400_000_000
+            && limit("DOCUMENTS") > 200_750
+            && limit("NODES") > 5_000
+    );
     // Values are numbered in 32 bits, and each takes at least two bytes.
-    assert!(of("FILE_BYTES") / 2 < u128::from(u32::MAX));
+    assert!(limit("FILE_BYTES") / 2 < u128::from(u32::MAX));
 }
 
 #[test]
@@ -38,10 +43,10 @@ fn the_limits_of_an_object_apply_to_each_item_of_a_list() {
     let items = vec![item; count];
     let as_json = format!("{{\"items\": [{}]}}", items.join(","));
     for list in [&as_json, &format!("items:\n- {}\n", items.join("\n- "))] {
-        let (read, codes) = parsed(list);
+        let (read, codes) = parse_documents(list);
         assert_eq!((read[0]["items"].as_array().unwrap().len(), codes), (count, vec![]));
     }
-    assert_eq!(parsed(&as_json.replace("items", "other")).1, ["P0109"]);
+    assert_eq!(parse_documents(&as_json.replace("items", "other")).1, ["P0109"]);
 }
 
 #[test]
@@ -50,41 +55,44 @@ fn aliases_are_counted_in_bytes_and_levels_and_for_the_whole_file() {
     let wrap = |inner: &str| format!("{}{inner}{}", "[".repeat(60), "]".repeat(60));
     let deep = format!("a: &a {}\nb: {}\n", wrap("x"), wrap("*a"));
     let allowed = format!("a: &a {}\nb: [{}]\n---\n", "x".repeat(100_000), "*a, ".repeat(150));
-    assert_eq!(parsed(&allowed).1, [""; 0]);
+    assert_eq!(parse_documents(&allowed).1, [""; 0]);
     for text in [long, deep, allowed.repeat(30)] {
-        assert_eq!(parsed(&text).1, ["P0109"]);
+        assert_eq!(parse_documents(&text).1, ["P0109"]);
     }
 }
 
 #[test]
-fn a_text_beyond_a_limit_gets_one_finding_with_its_line() {
-    let value = |bytes| format!("{SETTINGS}data:\n  a: {}\n", "x".repeat(bytes));
+fn input_over_a_limit_gets_one_diagnostic_with_its_line() {
+    let value = |bytes| format!("{CONFIG_MAP}data:\n  a: {}\n", "x".repeat(bytes));
     let rows = [
         (value(SCALAR_BYTES + 1), "P0118 5:6".to_owned()),
         (value(OBJECT_BYTES), "P0109 3:1".to_owned()),
-        (format!("{SETTINGS}{}", "---\n".repeat(DOCUMENTS)), format!("P0117 {}:1", DOCUMENTS + 3)),
+        (
+            format!("{CONFIG_MAP}{}", "---\n".repeat(DOCUMENTS)),
+            format!("P0117 {}:1", DOCUMENTS + 3),
+        ),
         (format!("{}\n", "log ".repeat(250)).repeat(OBJECT_BYTES / 1000), "P0007 1:1".to_owned()),
     ];
-    for (text, finding) in rows {
-        let found = manifest(&text);
-        assert_eq!(found.findings, [finding], "{}", found.shown);
-        assert!(found.shown.len() < 1000, "{}", found.shown);
+    for (text, diagnostic) in rows {
+        let result = check_manifest(&text);
+        assert_eq!(result.diagnostics, [diagnostic], "{}", result.rendered);
+        assert!(result.rendered.len() < 1000, "{}", result.rendered);
     }
     let long = "1,".repeat(limits::RON_TOKENS / 2 + 1);
-    assert!(checked(&[("a.ron", &long)]).shown.contains("P0166"));
+    assert!(check_files(&[("a.ron", &long)]).rendered.contains("P0166"));
 }
 
 #[test]
 fn a_file_that_is_too_large_or_endless_is_not_read() {
-    let place = folder("input-large");
-    let sparse = std::fs::File::create(place.join("a.yaml")).unwrap();
+    let dir = folder("input-large");
+    let sparse = std::fs::File::create(dir.join("a.yaml")).unwrap();
     sparse.set_len(FILE_BYTES as u64 + 1).unwrap();
     let names: &[&str] = if cfg!(unix) { &["a.yaml", "/dev/zero"] } else { &["a.yaml"] };
     for name in names {
-        let output = prova(&["check", name, "--lang", "en"], &place);
+        let output = prova(&["check", name, "--lang", "en"], &dir);
         assert!(code(&output) == 6 && err(&output).contains("at most"), "{}", err(&output));
     }
-    std::fs::remove_file(place.join("a.yaml")).unwrap();
+    std::fs::remove_file(dir.join("a.yaml")).unwrap();
 }
 
 #[test]
@@ -115,30 +123,36 @@ fn rates_durations_and_counts_are_bounded() {
         ("apply: [many(\"web.yaml\", {\"a\": 4000000000, \"b\": 0})]", &["P0521"], false),
     ];
     for (fields, codes, is_accepted) in rows {
-        let found = scenario_with(fields);
-        let own: Vec<&str> = found.findings.iter().map(|it| &it[..5]).collect();
-        assert_eq!((own.as_slice(), found.is_accepted), (codes, is_accepted), "{}", found.shown);
+        let result = check_scenario(fields);
+        let actual: Vec<&str> =
+            result.diagnostics.iter().map(|diagnostic| &diagnostic[..5]).collect();
+        assert_eq!(
+            (actual.as_slice(), result.is_accepted),
+            (codes, is_accepted),
+            "{}",
+            result.rendered
+        );
     }
 }
 
 #[test]
-fn long_values_and_many_errors_are_shown_in_short() {
-    let long = manifest(&format!("{SETTINGS}? {}\n: 1\n", "k".repeat(200_000)));
-    assert!(!long.is_accepted && long.shown.len() < 2000, "{}", long.shown.len());
-    let many = manifest(&format!("{SETTINGS}dta: 1\n---\n").repeat(300));
-    assert_eq!(many.shown.matches("error[").count(), FINDINGS_SHOWN);
-    assert!(many.shown.ends_with("250 more, not shown\n\n300 errors\n"), "{}", many.shown);
+fn long_values_and_error_lists_are_truncated() {
+    let long = check_manifest(&format!("{CONFIG_MAP}? {}\n: 1\n", "k".repeat(200_000)));
+    assert!(!long.is_accepted && long.rendered.len() < 2000, "{}", long.rendered.len());
+    let many = check_manifest(&format!("{CONFIG_MAP}dta: 1\n---\n").repeat(300));
+    assert_eq!(many.rendered.matches("error[").count(), FINDINGS_SHOWN);
+    assert!(many.rendered.ends_with("250 more, not shown\n\n300 errors\n"), "{}", many.rendered);
 }
 
 #[test]
-fn a_script_goes_on_after_a_substitution_beyond_the_depth_limit() {
+fn script_continues_after_a_too_deeply_nested_substitution() {
     let exit_of = |depth: usize| {
         let script = format!("echo {}true{}; exit 3", "$( ".repeat(depth), " )".repeat(depth));
         let container = json!({"name": "c", "image": "busybox", "command": ["sh", "-c", script]});
         let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"},
             "spec": {"containers": [container]}});
-        let place = crate::with("input-shell", "a.json", &pod.to_string());
-        code(&prova(&["run", "-q", "--until", "40s", "a.json"], &place))
+        let dir = crate::dir_with_file("input-shell", "a.json", &pod.to_string());
+        code(&prova(&["run", "-q", "--until", "40s", "a.json"], &dir))
     };
     assert_eq!([exit_of(limits::SHELL_DEPTH as usize), exit_of(30_000)], [1, 1]);
 }

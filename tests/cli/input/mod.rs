@@ -1,4 +1,4 @@
-//! Users' files: the forms in which they are saved, the causes of their errors, and their limits.
+//! Input files: formats, encodings, error messages and limits.
 
 mod causes;
 mod forms;
@@ -32,46 +32,46 @@ spec:
           image: \"nginx:1.27\"
 ";
 
-const SETTINGS: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\n";
+const CONFIG_MAP: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\n";
 
-/// The documents of a YAML or JSON text, and the codes of its findings.
-fn parsed(text: &str) -> (Vec<Value>, Vec<&'static str>) {
+/// Returns the documents of a YAML or JSON text, and the diagnostic codes.
+fn parse_documents(text: &str) -> (Vec<Value>, Vec<&'static str>) {
     let (file, mut found) = (SourceFile::new("a.yaml", text), Diagnostics::new());
     let documents = yaml::read(&file, (FileId(0), file.whole()), &mut found);
-    let codes = found.iter().map(|it| it.code.code).collect();
-    (documents.iter().map(|it| it.root.json()).collect(), codes)
+    let codes = found.iter().map(|diagnostic| diagnostic.code.code).collect();
+    (documents.iter().map(|document| document.root.json()).collect(), codes)
 }
 
-/// What a load of the first of these files finds.
-struct Checked {
+struct CheckResult {
     is_accepted: bool,
     /// `P0116 8:12`: code, line and column.
-    findings: Vec<String>,
-    shown: String,
+    diagnostics: Vec<String>,
+    rendered: String,
 }
 
-fn checked(files: &[(&str, &str)]) -> Checked {
+fn check_files(files: &[(&str, &str)]) -> CheckResult {
     let texts =
         files.iter().fold(InMemorySources::new(), |all, (name, text)| all.with(*name, *text));
     let loaded = scenario::load(&[files[0].0], &Overrides::default(), &texts);
-    let findings = loaded.diagnostics.iter().map(|it| {
-        let at = loaded.files.get(it.place.file).unwrap().position(it.place.span.start);
-        format!("{} {}:{}", it.code.code, at.line, at.column)
+    let diagnostics = loaded.diagnostics.iter().map(|diagnostic| {
+        let at =
+            loaded.files.get(diagnostic.place.file).unwrap().position(diagnostic.place.span.start);
+        format!("{} {}:{}", diagnostic.code.code, at.line, at.column)
     });
-    Checked {
+    CheckResult {
         is_accepted: loaded.value.is_some(),
-        findings: findings.collect(),
-        shown: render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, Lang::En),
+        diagnostics: diagnostics.collect(),
+        rendered: render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, Lang::En),
     }
 }
 
-fn manifest(text: &str) -> Checked {
-    checked(&[("a.yaml", text)])
+fn check_manifest(text: &str) -> CheckResult {
+    check_files(&[("a.yaml", text)])
 }
 
-fn scenario_with(fields: &str) -> Checked {
+fn check_scenario(fields: &str) -> CheckResult {
     let service = "{apiVersion: v1, kind: Service, metadata: {name: web}, \
                    spec: {selector: {app: web}, ports: [{port: 80}]}}";
     let text = format!("(title: \"t\", {fields})");
-    checked(&[("a.ron", &text), ("web.yaml", &format!("{WEB}---\n{service}"))])
+    check_files(&[("a.ron", &text), ("web.yaml", &format!("{WEB}---\n{service}"))])
 }

@@ -1,56 +1,61 @@
-//! Controllers and programs in pods do what the roles of their own accounts allow, and no more.
+//! Controllers and in-cluster programs are limited by the RBAC roles of their service accounts.
 
 use super::Expected::{Failed, Passed};
-use super::{judged, pod};
+use super::{exit_code_mismatch, pod};
 
-const SET: &str = "{apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: a}, spec: {replicas: 2, selector: \
+const REPLICA_SET: &str = "{apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: a}, spec: {replicas: 2, selector: \
     {matchLabels: {app: p}}, template: {metadata: {labels: {app: p}}, spec: {containers: [{name: c, image: nginx}]}}}}\n";
 const SERVICE: &str = "---\n{apiVersion: v1, kind: Service, metadata: {name: a}, \
     spec: {selector: {app: p}, ports: [{port: 80}]}}\n";
 
-/// Plays a scenario twice: it holds as it is, and breaks when `binding` is deleted at second 20.
-fn needs(binding: &str, manifests: &str, (steps, rest): (&str, &str), cause: &'static str) {
+/// Asserts that a scenario passes, but fails if `binding` is deleted at 20 s.
+fn assert_requires_binding(
+    binding: &str,
+    manifests: &str,
+    (steps, rest): (&str, &str),
+    cause: &'static str,
+) {
     for (expected, lost) in [(Passed, "system:monitoring"), (Failed(cause), binding)] {
         let text = format!(
             r##"(title: "t", apply: [inline(r#"{manifests}"#)],
             steps: [(at: "20s", do: delete("clusterrolebinding/{lost}")), {steps}], {rest})"##
         );
         let folder = format!("judged-account-{}", binding.replace(':', "-"));
-        assert_eq!(judged(&folder, "s.ron", &text, expected), None);
+        assert_eq!(exit_code_mismatch(&folder, "s.ron", &text, expected), None);
     }
 }
 
-fn pods_at_last(count: u32) -> String {
+fn expect_final_pods(count: u32) -> String {
     format!(
         r#"until: "70s", expect: [always(that: pods(of: "pod/a-*", exactly: {count}), from: "65s")]"#
     )
 }
 
 #[test]
-fn a_controller_neither_makes_nor_deletes_without_its_role() {
-    let own = "system:controller:replicaset-controller";
-    for (wanted, cause) in [
+fn controller_cannot_create_or_delete_without_its_role() {
+    let binding = "system:controller:replicaset-controller";
+    for (replicas, cause) in [
         (3, "replicaset-controller…--verb=create --resource=pods"),
         (1, "replicaset-controller…--verb=delete --resource=pods"),
     ] {
-        let step = format!(r#"(at: "25s", do: scale("replicaset/a", {wanted}))"#);
-        needs(own, SET, (&step, &pods_at_last(wanted)), cause);
+        let step = format!(r#"(at: "25s", do: scale("replicaset/a", {replicas}))"#);
+        assert_requires_binding(binding, REPLICA_SET, (&step, &expect_final_pods(replicas)), cause);
     }
 }
 
 #[test]
 fn pods_outlive_their_set_when_the_garbage_collector_has_no_role() {
     let step = r#"(at: "25s", do: delete("replicaset/a"))"#;
-    needs(
+    assert_requires_binding(
         "system:controller:generic-garbage-collector",
-        SET,
-        (step, &pods_at_last(0)),
+        REPLICA_SET,
+        (step, &expect_final_pods(0)),
         "generic-garbage-collector…--resource=pods",
     );
 }
 
-/// A client of the Service `a` that loses nothing in the half minute from `start` on.
-fn is_served(start: u32, client: &str) -> String {
+/// Scenario fields for a client of Service `a` that must lose no request for 30 s from `start`.
+fn expect_no_lost_requests(start: u32, client: &str) -> String {
     format!(
         r#"until: "{}s", traffic: [(name: "c", service: "a", rate: constant(2), start: "{start}s", {client})],
         expect: [requests(lost_at_most: 0)]"#,
@@ -59,29 +64,34 @@ fn is_served(start: u32, client: &str) -> String {
 }
 
 #[test]
-fn new_pods_of_dns_are_not_ready_without_its_role() {
+fn new_coredns_pods_are_not_ready_without_their_role() {
     let step = r#"(at: "25s", do: delete("pod/kube-system/coredns-*"))"#;
-    needs(
+    assert_requires_binding(
         "system:coredns",
-        &format!("{SET}{SERVICE}"),
-        (step, &is_served(80, "")),
+        &format!("{REPLICA_SET}{SERVICE}"),
+        (step, &expect_no_lost_requests(80, "")),
         "pod/kube-system/coredns…ContainersNotReady",
     );
 }
 
 #[test]
-fn watches_outlast_a_role_and_what_comes_after_them_is_not_seen() {
+fn changes_are_missed_once_watches_expire_after_role_removal() {
     let late = format!(r##"(at: "11m", do: apply(inline(r#"{SERVICE}"#)))"##);
     for (binding, cause) in [
         ("system:coredns", "service a…NXDOMAIN"),
         ("kubeadm:node-proxier", "requests to service a…lost"),
     ] {
-        needs(binding, SET, (&late, &is_served(690, "")), cause);
+        assert_requires_binding(
+            binding,
+            REPLICA_SET,
+            (&late, &expect_no_lost_requests(690, "")),
+            cause,
+        );
     }
 }
 
-/// An ingress controller before the Service `a`, whose account may read these resources.
-fn door(image: &str, controller: &str, resources: &str) -> String {
+/// An ingress controller in front of Service `a`, with read access to `resources`.
+fn ingress_manifests(image: &str, controller: &str, resources: &str) -> String {
     format!(
         "{{apiVersion: v1, kind: Pod, metadata: {{name: i, labels: {{app: i}}}}, spec: {{containers: \
          [{{name: c, image: \"{image}\", ports: [{{containerPort: 80}}]}}]}}}}\n---\n\
@@ -99,7 +109,7 @@ fn door(image: &str, controller: &str, resources: &str) -> String {
 }
 
 #[test]
-fn an_ingress_controller_leads_nowhere_without_what_it_must_read() {
+fn ingress_controller_cannot_route_without_read_permissions() {
     let nginx = ("ingress-nginx/controller:v1.13.0", "k8s.io/ingress-nginx");
     let traefik = |image| (image, "traefik.io/ingress-controller");
     let all =
@@ -116,25 +126,25 @@ fn an_ingress_controller_leads_nowhere_without_what_it_must_read() {
         ),
         (Passed, traefik("traefik:v3.0"), ", endpointslices"),
     ];
-    for (expected, (image, controller), lacks) in rows {
-        let manifests = door(image, controller, &all.replace(lacks, ""));
-        let rest = is_served(40, "from: outside");
+    for (expected, (image, controller), removed) in rows {
+        let manifests = ingress_manifests(image, controller, &all.replace(removed, ""));
+        let rest = expect_no_lost_requests(40, "from: outside");
         let text = format!(r##"(title: "t", apply: [inline(r#"{manifests}"#)], {rest})"##);
-        assert_eq!(judged("judged-account-door", "s.ron", &text, expected), None);
+        assert_eq!(exit_code_mismatch("judged-account-door", "s.ron", &text, expected), None);
     }
 }
 
 #[test]
-fn an_ingress_controller_needs_its_token_a_way_to_the_api_server_and_the_namespace() {
-    let whole = door("ingress-nginx/controller:v1.13.0", "k8s.io/ingress-nginx", "'*'");
+fn ingress_controller_needs_a_token_api_access_and_a_watched_namespace() {
+    let base = ingress_manifests("ingress-nginx/controller:v1.13.0", "k8s.io/ingress-nginx", "'*'");
     let policy = |egress: &str| {
         format!(
-            "{whole}---\n{{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {{name: i}}, spec: \
+            "{base}---\n{{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {{name: i}}, spec: \
              {{podSelector: {{matchLabels: {{app: i}}}}, policyTypes: [Egress], egress: [{{to: [{{podSelector: {{}}}}]}}, {egress}]}}}}"
         )
     };
     let watches = |name: &str| {
-        whole.replacen(
+        base.replacen(
             "name: c,",
             &format!("name: c, args: [/nginx-ingress-controller, --watch-namespace, {name}],"),
             1,
@@ -143,7 +153,7 @@ fn an_ingress_controller_needs_its_token_a_way_to_the_api_server_and_the_namespa
     let rows = [
         (
             Failed("pod/i…CrashLoopBackOff…(Error, 255)"),
-            whole.replacen("spec: {", "spec: {automountServiceAccountToken: false, ", 1),
+            base.replacen("spec: {", "spec: {automountServiceAccountToken: false, ", 1),
         ),
         (Failed("pod/i…CrashLoopBackOff…(Error, 255)"), policy("")),
         (Passed, policy("{ports: [{port: 6443}]}")),
@@ -151,14 +161,14 @@ fn an_ingress_controller_needs_its_token_a_way_to_the_api_server_and_the_namespa
         (Failed("service i…(404"), watches("kube-public")),
     ];
     for (expected, manifests) in rows {
-        let rest = is_served(40, "from: outside");
+        let rest = expect_no_lost_requests(40, "from: outside");
         let text = format!(r##"(title: "t", apply: [inline(r#"{manifests}"#)], {rest})"##);
-        assert_eq!(judged("judged-account-token", "s.ron", &text, expected), None);
+        assert_eq!(exit_code_mismatch("judged-account-token", "s.ron", &text, expected), None);
     }
 }
 
 #[test]
-fn a_pod_gets_what_its_runtime_class_says() {
+fn runtime_class_sets_node_selector_and_overhead() {
     let class = |fields: &str| {
         format!(
             "{{apiVersion: node.k8s.io/v1, kind: RuntimeClass, metadata: {{name: r}}, handler: runc, {fields}}}\n---\n"
@@ -192,17 +202,17 @@ fn a_pod_gets_what_its_runtime_class_says() {
             r#"exists(of: "pod/p")"#,
         ),
     ];
-    for (expected, class, fields, that) in rows {
-        let own = pod(&format!("runtimeClassName: r, {fields}"), "");
+    for (expected, class, fields, predicate) in rows {
+        let manifest = pod(&format!("runtimeClassName: r, {fields}"), "");
         let text = format!(
-            r##"(title: "t", until: "30s", apply: [inline(r#"{class}{own}"#)], expect: [always(that: {that}, from: "25s")])"##
+            r##"(title: "t", until: "30s", apply: [inline(r#"{class}{manifest}"#)], expect: [always(that: {predicate}, from: "25s")])"##
         );
-        assert_eq!(judged("judged-runtime-class", "s.ron", &text, expected), None);
+        assert_eq!(exit_code_mismatch("judged-runtime-class", "s.ron", &text, expected), None);
     }
 }
 
 #[test]
-fn priorities_are_not_stated_twice() {
+fn conflicting_priorities_and_default_classes_are_rejected() {
     let class = |name: &str| {
         format!(
             "{{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {{name: {name}}}, value: 7, globalDefault: true}}\n---\n"
@@ -217,5 +227,5 @@ fn priorities_are_not_stated_twice() {
             class("a") + &pod("", "") + "---\n" + &class("b"),
         ),
     ];
-    super::all("judged-priority", &rows);
+    super::assert_exit_codes("judged-priority", &rows);
 }

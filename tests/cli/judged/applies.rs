@@ -1,9 +1,9 @@
-//! What several arguments do, and what their definitions refuse.
+//! Applying several file arguments in order, and validation against their CRDs.
 
 use std::path::PathBuf;
 
 use super::Expected::Inconclusive;
-use crate::{code, err, out, prova, with};
+use crate::{code, dir_with_file, err, out, prova};
 
 const DEFINITION: &str = r#"
 apiVersion: apiextensions.k8s.io/v1
@@ -25,7 +25,7 @@ spec:
 
 const SHOP: &str = "apiVersion: example.com/v1\nkind: Shop\nmetadata: {name: a}\nspec: {size: 3}\n";
 
-/// No shop can be made until somebody answers, which takes some seconds.
+/// No Shop can be created until the webhook is ready, which takes a few seconds.
 const WEBHOOK: &str = r#"
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -49,54 +49,54 @@ metadata: {name: guard, labels: {app: guard}}
 spec: {containers: [{name: guard, image: nginx, ports: [{containerPort: 80}]}]}
 "#;
 
-fn place(name: &str) -> PathBuf {
-    let place = with(name, "shop.yaml", SHOP);
-    std::fs::write(place.join("crd.yaml"), DEFINITION).unwrap();
-    place
+fn create_dir(name: &str) -> PathBuf {
+    let dir = dir_with_file(name, "shop.yaml", SHOP);
+    std::fs::write(dir.join("crd.yaml"), DEFINITION).unwrap();
+    dir
 }
 
-fn run(words: &[&str], place: &PathBuf) -> (i32, String) {
-    let output = prova(&[&["run", "--lang", "en", "--until", "4m"], words].concat(), place);
+fn run(args: &[&str], dir: &PathBuf) -> (i32, String) {
+    let output = prova(&[&["run", "--lang", "en", "--until", "4m"], args].concat(), dir);
     (code(&output), out(&output) + &err(&output))
 }
 
 #[test]
 fn arguments_are_applied_one_after_the_other() {
-    let place = place("arguments");
-    let (found, text) = run(&["crd.yaml", "shop.yaml"], &place);
-    assert_eq!(found, 0, "{text}");
+    let dir = create_dir("arguments");
+    let (exit, text) = run(&["crd.yaml", "shop.yaml"], &dir);
+    assert_eq!(exit, 0, "{text}");
     assert_eq!(text.matches("❯ kubectl apply").count(), 2, "{text}");
     assert!(text.contains("kubectl apply runs 2 times"), "{text}");
-    // kubectl looks up all kinds of a folder before it makes the first object.
-    let (found, text) = run(&["."], &place);
-    assert_eq!(found, 1, "{text}");
+    // kubectl resolves all kinds in a directory before it creates the first object.
+    let (exit, text) = run(&["."], &dir);
+    assert_eq!(exit, 1, "{text}");
     assert!(text.contains("no matches for kind \"Shop\"") && text.contains("prova run . --seed"));
     let assert_unknown_kind = |files: &[&str]| {
-        let (exit, text) = run(files, &place);
+        let (exit, text) = run(files, &dir);
         assert!(exit == 1 && text.contains("no matches for kind \"Shop\""), "{exit}: {text}");
     };
     assert_unknown_kind(&["shop.yaml", "crd.yaml"]);
-    // So a shell names the folder.
-    std::fs::write(place.join("z.yaml"), "# nothing\n").unwrap();
+    // The same directory, as a shell glob expands it.
+    std::fs::write(dir.join("z.yaml"), "# nothing\n").unwrap();
     assert_unknown_kind(&["crd.yaml", "shop.yaml", "z.yaml"]);
 }
 
 #[test]
-fn what_comes_later_waits_for_webhooks() {
-    let place = place("webhooks");
-    std::fs::write(place.join("guard.yaml"), format!("{DEFINITION}{WEBHOOK}")).unwrap();
-    let (found, text) = run(&["guard.yaml", "shop.yaml"], &place);
+fn later_arguments_wait_for_webhooks() {
+    let dir = create_dir("webhooks");
+    std::fs::write(dir.join("guard.yaml"), format!("{DEFINITION}{WEBHOOK}")).unwrap();
+    let (exit, text) = run(&["guard.yaml", "shop.yaml"], &dir);
     assert!(!text.contains("failed calling webhook"), "{text}");
-    // What the webhook answers nobody knows.
-    assert_eq!(found, 7, "{text}");
+    // The webhook's response is unknown.
+    assert_eq!(exit, 7, "{text}");
     assert!(text.contains("? Shop/default/a: ValidatingWebhookConfiguration/shops"), "{text}");
 }
 
 #[test]
-fn a_definition_refuses_before_the_run() {
-    let place = place("defined");
-    std::fs::write(place.join("wrong.yaml"), SHOP.replace("size", "seize")).unwrap();
-    let check = |files: &[&str]| prova(&[&["check", "--lang", "en"], files].concat(), &place);
+fn check_validates_custom_resources_against_their_crd() {
+    let dir = create_dir("defined");
+    std::fs::write(dir.join("wrong.yaml"), SHOP.replace("size", "seize")).unwrap();
+    let check = |files: &[&str]| prova(&[&["check", "--lang", "en"], files].concat(), &dir);
     assert_eq!(code(&check(&["crd.yaml", "shop.yaml"])), 0);
     let wrong = check(&["crd.yaml", "wrong.yaml"]);
     assert_eq!(code(&wrong), 3);
@@ -104,8 +104,8 @@ fn a_definition_refuses_before_the_run() {
 }
 
 #[test]
-fn what_a_program_could_still_bring_leaves_a_scenario_open() {
-    // The definition's program makes the pods behind the Service.
+fn pods_that_an_operator_might_create_make_the_verdict_inconclusive() {
+    // The operator may create the pods behind the Service.
     let text = r##"(title: "t", until: "2m", apply: [inline(r#"
 apiVersion: v1
 kind: Service
@@ -128,7 +128,7 @@ kind: Pod
 metadata: {name: operator}
 spec: {containers: [{name: operator, image: "example/operator"}]}
 "#)])"##;
-    let place = with("brings", "a.ron", text);
-    let output = prova(&["run", "a.ron", "--lang", "en"], &place);
+    let dir = dir_with_file("brings", "a.ron", text);
+    let output = prova(&["run", "a.ron", "--lang", "en"], &dir);
     assert_eq!(Inconclusive("Service/default/shop: spec.selector").mismatch(&output), None);
 }

@@ -2,7 +2,7 @@
 
 use std::process::Output;
 
-use super::{DOWN, UNTOLD, UP};
+use super::{FAILED, INCONCLUSIVE, PASSED};
 use crate::{code, err, out};
 
 /// Each cause must match within one line of the output; `…` matches any text.
@@ -23,10 +23,10 @@ impl Expected {
     /// Describes how the output differs from this result, if it does.
     pub(super) fn mismatch(self, output: &Output) -> Option<String> {
         let (exit_code, marker, cause) = match self {
-            Expected::Passed => (UP, "", ""),
-            Expected::Failed(cause) => (DOWN, "", cause),
-            Expected::FailedProbe(cause) => (DOWN, "Unhealthy (4 times)", cause),
-            Expected::Inconclusive(cause) => (UNTOLD, "? ", cause),
+            Expected::Passed => (PASSED, "", ""),
+            Expected::Failed(cause) => (FAILED, "", cause),
+            Expected::FailedProbe(cause) => (FAILED, "Unhealthy (4 times)", cause),
+            Expected::Inconclusive(cause) => (INCONCLUSIVE, "? ", cause),
             Expected::Refused(cause) => (3, "error[", cause),
         };
         let (text, pattern) = (out(output) + &err(output), format!("{marker}…{cause}"));

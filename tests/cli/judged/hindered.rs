@@ -1,7 +1,7 @@
-//! Scenarios that hold here only because something is not simulated.
+//! Scenarios that would pass only because a feature is not simulated.
 
 use super::Expected::{self, Inconclusive, Passed};
-use super::{judged, pod};
+use super::{exit_code_mismatch, pod};
 
 fn service(name: &str, fields: &str, port: &str) -> String {
     format!(
@@ -11,7 +11,7 @@ fn service(name: &str, fields: &str, port: &str) -> String {
 }
 
 #[test]
-fn what_would_stop_requests_elsewhere_leaves_the_answer_open() {
+fn unsimulated_network_restrictions_are_inconclusive() {
     let two = format!("{}{}", service("a", "", ""), service("b", "", ""));
     let through = r#"through: ["b"]"#;
     let balancer = "type: LoadBalancer, loadBalancerSourceRanges: [10.9.0.0/24],";
@@ -39,21 +39,21 @@ fn what_would_stop_requests_elsewhere_leaves_the_answer_open() {
             r#"(at: "20s", do: delete("serviceaccount/kube-system/coredns"))"#,
         ),
     ];
-    let play = |(expected, manifests, client, steps): &(Expected, String, &str, &str)| {
+    let run = |(expected, manifests, client, steps): &(Expected, String, &str, &str)| {
         let text = format!(
             r##"(title: "t", until: "40s", apply: [inline(r#"{manifests}"#)], steps: [{steps}],
             traffic: [(name: "c", service: "a", rate: constant(2), start: "30s", {client})],
             expect: [requests(lost_at_most: 0)])"##
         );
-        judged("judged-hindered", "s.ron", &text, *expected)
+        exit_code_mismatch("judged-hindered", "s.ron", &text, *expected)
     };
-    let wrong: Vec<String> = rows.iter().filter_map(play).collect();
-    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    let mismatches: Vec<String> = rows.iter().filter_map(run).collect();
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n\n"));
 }
 
 #[test]
-fn an_ingress_that_lets_in_only_some_leaves_the_answer_open() {
-    let door = "{apiVersion: v1, kind: Pod, metadata: {name: i, labels: {app: i}}, spec: {containers: \
+fn ingress_with_a_source_denylist_is_inconclusive() {
+    let controller = "{apiVersion: v1, kind: Pod, metadata: {name: i, labels: {app: i}}, spec: {containers: \
                 [{name: c, image: ingress-nginx/controller:v1.13.0, ports: [{containerPort: 80}]}]}}\n---\n\
                 {apiVersion: v1, kind: Service, metadata: {name: i}, spec: {type: NodePort, selector: {app: i}, ports: [{port: 80}]}}\n---\n\
                 {apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: nginx}, spec: {controller: k8s.io/ingress-nginx}}\n---\n\
@@ -69,12 +69,12 @@ fn an_ingress_that_lets_in_only_some_leaves_the_answer_open() {
              {{service: {{name: a, port: {{number: 80}}}}}}}}}}"
         );
         let text = format!(
-            r##"(title: "t", until: "40s", apply: [inline(r#"{door}{}{}{ingress}"#)],
+            r##"(title: "t", until: "40s", apply: [inline(r#"{controller}{}{}{ingress}"#)],
             traffic: [(name: "c", service: "a", from: outside, rate: constant(2), start: "30s")],
             expect: [requests(lost_at_most: 0)])"##,
             pod("", ""),
             service("a", "", "")
         );
-        assert_eq!(judged("judged-guard", "s.ron", &text, expected), None);
+        assert_eq!(exit_code_mismatch("judged-guard", "s.ron", &text, expected), None);
     }
 }

@@ -1,7 +1,7 @@
-//! What the end of a run says where nobody wrote expectations: small manifests and scenarios, and the
-//! exit code that a real cluster would deserve.
+//! Verdicts of runs without explicit expectations: small manifests and scenarios, with the exit code that
+//! matches a real cluster.
 
-use super::{code, out, prova, with};
+use super::{code, dir_with_file, out, prova};
 use expected::Expected::{self, Failed, Inconclusive, Passed};
 
 mod accounts;
@@ -15,14 +15,12 @@ mod storage;
 mod verdict;
 mod workloads;
 
-/// It all comes up.
-const UP: i32 = 0;
-/// Something stays down.
-const DOWN: i32 = 1;
-/// It depends on what is not simulated.
-const UNTOLD: i32 = 7;
+const PASSED: i32 = 0;
+const FAILED: i32 = 1;
+/// The result depends on something that is not simulated.
+const INCONCLUSIVE: i32 = 7;
 
-/// A pod with these fields beside its one container.
+/// A single-container pod with extra spec and container fields.
 fn pod(fields: &str, container: &str) -> String {
     format!(
         "{{apiVersion: v1, kind: Pod, metadata: {{name: p, labels: {{app: p}}}}, \
@@ -30,29 +28,28 @@ fn pod(fields: &str, container: &str) -> String {
     )
 }
 
-/// A pod with one volume.
-fn mounts(source: &str) -> String {
+fn pod_with_volume(source: &str) -> String {
     pod(&format!("volumes: [{{name: v, {source}}}],"), "volumeMounts: [{name: v, mountPath: /v}]")
 }
 
-fn judged(name: &str, file: &str, text: &str, expected: Expected) -> Option<String> {
-    let place = with(name, file, text);
+fn exit_code_mismatch(name: &str, file: &str, text: &str, expected: Expected) -> Option<String> {
+    let dir = dir_with_file(name, file, text);
     let mut args = vec!["run", file, "--nodes", "2", "--lang", "en", "--plain"];
     args.extend(matches!(expected, Expected::FailedProbe(_)).then_some("-v"));
-    expected.mismatch(&prova(&args, &place)).map(|mismatch| format!("{text}\n{mismatch}"))
+    expected.mismatch(&prova(&args, &dir)).map(|mismatch| format!("{text}\n{mismatch}"))
 }
 
-/// Plays every manifest and says which ends otherwise.
-fn all(name: &str, rows: &[(Expected, String)]) {
-    let wrong: Vec<String> = rows
+/// Runs each manifest and reports all unexpected exit codes.
+fn assert_exit_codes(name: &str, rows: &[(Expected, String)]) {
+    let mismatches: Vec<String> = rows
         .iter()
-        .filter_map(|(expected, text)| judged(name, "m.yaml", text, *expected))
+        .filter_map(|(expected, text)| exit_code_mismatch(name, "m.yaml", text, *expected))
         .collect();
-    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n\n"));
 }
 
 #[test]
-fn what_the_machine_lacks_keeps_a_pod_down() {
+fn pod_fails_if_the_node_lacks_a_required_feature() {
     let rows = [
         (Passed, pod("", "")),
         (Failed("PodOSNotSupported"), pod("os: {name: windows},", "")),
@@ -74,22 +71,28 @@ fn what_the_machine_lacks_keeps_a_pod_down() {
             pod("resourceClaims: [{name: gpu, resourceClaimName: none}],", ""),
         ),
         (Failed("OutOfcpu"), pod("nodeName: n1,", "resources: {requests: {cpu: \"100\"}}")),
-        (Failed("driver name example.com not found"), mounts("csi: {driver: example.com}")),
+        (
+            Failed("driver name example.com not found"),
+            pod_with_volume("csi: {driver: example.com}"),
+        ),
         (
             Failed("git-repo volume plugin has been disabled"),
-            mounts("gitRepo: {repository: \"https://example.com/r\"}"),
+            pod_with_volume("gitRepo: {repository: \"https://example.com/r\"}"),
         ),
-        (Failed("no volume plugin matched"), mounts("flexVolume: {driver: k8s/nfs}")),
-        (Inconclusive("spec.volumes[v].nfs"), mounts("nfs: {server: 10.0.0.9, path: /}")),
-        (Inconclusive("hostPath.type"), mounts("hostPath: {path: /data, type: Directory}")),
-        (Passed, mounts("hostPath: {path: /var/log, type: Directory}")),
-        (Passed, mounts("hostPath: {path: /data, type: DirectoryOrCreate}")),
+        (Failed("no volume plugin matched"), pod_with_volume("flexVolume: {driver: k8s/nfs}")),
+        (Inconclusive("spec.volumes[v].nfs"), pod_with_volume("nfs: {server: 10.0.0.9, path: /}")),
+        (
+            Inconclusive("hostPath.type"),
+            pod_with_volume("hostPath: {path: /data, type: Directory}"),
+        ),
+        (Passed, pod_with_volume("hostPath: {path: /var/log, type: Directory}")),
+        (Passed, pod_with_volume("hostPath: {path: /data, type: DirectoryOrCreate}")),
     ];
-    all("judged-machine", &rows);
+    assert_exit_codes("judged-machine", &rows);
 }
 
 #[test]
-fn a_zone_is_a_label_only_where_one_is_written() {
+fn nodes_have_a_zone_label_only_if_configured() {
     let zone = "topology.kubernetes.io/zone";
     let chosen = pod(&format!("nodeSelector: {{{zone}: a}},"), "");
     let scenario = |zone: &str| {
@@ -97,13 +100,16 @@ fn a_zone_is_a_label_only_where_one_is_written() {
             "(title: \"t\", until: \"1m\", cluster: (nodes: [(name: \"n\"{zone})]), apply: [inline(r#\"{chosen}\"#)])"
         )
     };
-    all("judged-zone", &[(Failed("didn't match Pod's node affinity/selector"), chosen.clone())]);
+    assert_exit_codes(
+        "judged-zone",
+        &[(Failed("didn't match Pod's node affinity/selector"), chosen.clone())],
+    );
     let name = "judged-zone-scenario";
     for (text, expected) in [
         (scenario(", zone: \"a\""), Passed),
         (scenario(""), Failed("didn't match Pod's node affinity/selector")),
     ] {
-        assert_eq!(judged(name, "s.ron", &text, expected), None);
+        assert_eq!(exit_code_mismatch(name, "s.ron", &text, expected), None);
     }
 }
 
@@ -117,8 +123,9 @@ fn a_volume_belongs_to_one_claim() {
              accessModes: [ReadWriteOnce], resources: {{requests: {{storage: 1Gi}}}}}}}}"
         )
     };
-    let user = |claim: &str| mounts(&format!("persistentVolumeClaim: {{claimName: {claim}}}"));
-    let of = |source: &str| volume.replace("hostPath: {path: /d}", source);
+    let user =
+        |claim: &str| pod_with_volume(&format!("persistentVolumeClaim: {{claimName: {claim}}}"));
+    let with_source = |source: &str| volume.replace("hostPath: {path: /d}", source);
     let rows = [
         (Passed, [volume, &claim("a"), &user("a")].join("\n---\n")),
         (
@@ -127,24 +134,26 @@ fn a_volume_belongs_to_one_claim() {
         ),
         (
             Failed("no volume plugin matched"),
-            [of("glusterfs: {endpoints: e, path: p}"), claim("a"), user("a")].join("\n---\n"),
+            [with_source("glusterfs: {endpoints: e, path: p}"), claim("a"), user("a")]
+                .join("\n---\n"),
         ),
         (
             Inconclusive("spec.awsElasticBlockStore"),
-            [of("awsElasticBlockStore: {volumeID: v}"), claim("a"), user("a")].join("\n---\n"),
+            [with_source("awsElasticBlockStore: {volumeID: v}"), claim("a"), user("a")]
+                .join("\n---\n"),
         ),
     ];
-    all("judged-claims", &rows);
+    assert_exit_codes("judged-claims", &rows);
 }
 
 #[test]
-fn jobs_are_judged_by_what_became_of_them() {
+fn verdict_reflects_job_outcomes() {
     let job = |more: &str, command: &str| {
         format!(
             "{{{more} template: {{spec: {{restartPolicy: Never, containers: [{{name: c, image: busybox, command: [{command}]}}]}}}}}}"
         )
     };
-    let alone = |spec: String| {
+    let standalone = |spec: String| {
         format!("{{apiVersion: batch/v1, kind: Job, metadata: {{name: j}}, spec: {spec}}}")
     };
     let each_minute = |spec: String| {
@@ -153,10 +162,10 @@ fn jobs_are_judged_by_what_became_of_them() {
         )
     };
     let rows = [
-        (Passed, alone(job("ttlSecondsAfterFinished: 5,", "date"))),
+        (Passed, standalone(job("ttlSecondsAfterFinished: 5,", "date"))),
         (
             Failed("job/j…BackoffLimitExceeded"),
-            alone(job("ttlSecondsAfterFinished: 5, backoffLimit: 0,", "\"false\"")),
+            standalone(job("ttlSecondsAfterFinished: 5, backoffLimit: 0,", "\"false\"")),
         ),
         (Passed, each_minute(job("", "date"))),
         (
@@ -164,7 +173,7 @@ fn jobs_are_judged_by_what_became_of_them() {
             each_minute(job("backoffLimit: 0,", "\"false\"")),
         ),
     ];
-    all("judged-jobs", &rows);
+    assert_exit_codes("judged-jobs", &rows);
 }
 
 #[test]
@@ -176,67 +185,71 @@ fn a_service_needs_a_port_that_its_pods_have() {
             pod("", "ports: [{name: http, containerPort: 80}]")
         )
     };
-    all(
+    assert_exit_codes(
         "judged-target-ports",
         &[(Passed, service("http")), (Failed(": 0 ready endpoints"), service("web"))],
     );
 }
 
 #[test]
-fn a_namespace_can_demand_more_of_its_pods() {
-    let inside = |level: &str| {
+fn namespace_enforces_its_pod_security_level() {
+    let with_level = |level: &str| {
         let pod = pod("", "").replace("{name: p,", "{name: p, namespace: shop,");
         format!(
             "{{apiVersion: v1, kind: Namespace, metadata: {{name: shop, labels: {{pod-security.kubernetes.io/enforce: {level}}}}}}}\n---\n{pod}"
         )
     };
-    all(
+    assert_exit_codes(
         "judged-security",
         &[
-            (Passed, inside("baseline")),
-            (Failed("violates PodSecurity \"restricted"), inside("restricted")),
+            (Passed, with_level("baseline")),
+            (Failed("violates PodSecurity \"restricted"), with_level("restricted")),
         ],
     );
 }
 
 #[test]
-fn a_namespace_that_its_file_makes_too_late_is_a_refusal() {
+fn object_applied_before_its_namespace_is_rejected() {
     let map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: late}}";
-    let space = "{apiVersion: v1, kind: Namespace, metadata: {name: late}}";
-    let (pod, of) = (pod("", ""), |one: &str, two: &str| format!("{one}\n---\n{two}\n---\n"));
+    let namespace = "{apiVersion: v1, kind: Namespace, metadata: {name: late}}";
+    let (pod, join) =
+        (pod("", ""), |first: &str, second: &str| format!("{first}\n---\n{second}\n---\n"));
     let rows = [
-        (Passed, of(space, map) + &pod),
-        (Failed("namespaces \"late\" not found"), of(map, space) + &pod),
+        (Passed, join(namespace, map) + &pod),
+        (Failed("namespaces \"late\" not found"), join(map, namespace) + &pod),
     ];
-    all("judged-late-namespace", &rows);
+    assert_exit_codes("judged-late-namespace", &rows);
 }
 
 #[test]
-fn what_a_manifest_foretells_is_waited_for() {
+fn run_waits_for_delays_declared_in_the_manifest() {
     let probe = "readinessProbe: {initialDelaySeconds: 720, httpGet: {path: /, port: 80}}";
     let rows = [
         (Passed, pod("", probe)),
         (Failed("pod/p…(1 time)…(Error, 1)"), pod("", "command: [sh, -c, \"sleep 900; exit 1\"]")),
         (Passed, pod("", "command: [sh, -c, \"sleep 900000; exit 1\"]")),
     ];
-    all("judged-late", &rows);
+    assert_exit_codes("judged-late", &rows);
 }
 
 #[test]
-fn a_robot_gets_the_token_of_its_account() {
+fn token_secret_is_populated_only_if_its_service_account_exists() {
     let secret = "{apiVersion: v1, kind: Secret, type: kubernetes.io/service-account-token, metadata: \
          {name: t, annotations: {kubernetes.io/service-account.name: robot}}}\n---\n";
     let account = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: robot}}\n---\n";
-    let needs = pod("", "env: [{name: T, valueFrom: {secretKeyRef: {name: t, key: token}}}]");
+    let consumer = pod("", "env: [{name: T, valueFrom: {secretKeyRef: {name: t, key: token}}}]");
     let rows = [
-        (Passed, format!("{account}{secret}{needs}")),
-        (Failed("CreateContainerConfigError: secret \"t\" not found"), format!("{secret}{needs}")),
+        (Passed, format!("{account}{secret}{consumer}")),
+        (
+            Failed("CreateContainerConfigError: secret \"t\" not found"),
+            format!("{secret}{consumer}"),
+        ),
     ];
-    all("judged-token", &rows);
+    assert_exit_codes("judged-token", &rows);
 }
 
 #[test]
-fn a_scenario_without_expectations_is_judged_by_its_end() {
+fn scenario_without_expectations_checks_the_final_state() {
     let scenario = |until: &str, manifest: &str, steps: &str| {
         format!(
             "(title: \"t\", until: \"{until}\", cluster: (nodes: [(name: \"n\", count: 2)]), \
@@ -244,7 +257,7 @@ fn a_scenario_without_expectations_is_judged_by_its_end() {
         )
     };
     let crash = "(at: \"60s\", do: container_crash(of: \"pod/p\"))";
-    let held =
+    let with_finalizer =
         "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, finalizers: [example.com/x]}}";
     let lost = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: nowhere}}";
     let rows = [
@@ -260,20 +273,22 @@ fn a_scenario_without_expectations_is_judged_by_its_end() {
         ),
         (
             Failed("configmap/c…finalizers: example.com/x"),
-            scenario("2m", held, "(at: \"30s\", do: delete(\"configmap/c\"))"),
+            scenario("2m", with_finalizer, "(at: \"30s\", do: delete(\"configmap/c\"))"),
         ),
-        // The rest of an apply comes; a warning has spoken of the missing namespace before.
+        // The other objects are still applied; the missing namespace gets a warning.
         (Passed, scenario("1m", &format!("{}---\n{lost}", pod("", "")), "")),
     ];
-    let wrong: Vec<String> = rows
+    let mismatches: Vec<String> = rows
         .iter()
-        .filter_map(|(expected, text)| judged("judged-scenario", "s.ron", text, *expected))
+        .filter_map(|(expected, text)| {
+            exit_code_mismatch("judged-scenario", "s.ron", text, *expected)
+        })
         .collect();
-    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n\n"));
 }
 
 #[test]
-fn many_seeds_are_no_greener_than_one() {
+fn sweep_gives_the_same_verdict_as_a_single_run() {
     let refused = format!(
         "{}---\n{{apiVersion: a.example/v1, kind: B, metadata: {{name: c}}}}\n",
         pod("", "")
@@ -284,8 +299,8 @@ fn many_seeds_are_no_greener_than_one() {
         (Failed("2 seeds…applied"), refused),
         (Inconclusive("localhostProfile"), pod(profile, "")),
     ] {
-        let place = with("judged-sweep", "m.yaml", &text);
-        let output = prova(&["sweep", "m.yaml", "--seeds", "1..2", "--lang", "en"], &place);
+        let dir = dir_with_file("judged-sweep", "m.yaml", &text);
+        let output = prova(&["sweep", "m.yaml", "--seeds", "1..2", "--lang", "en"], &dir);
         assert_eq!(expected.mismatch(&output), None, "{text}");
     }
 }

@@ -1,7 +1,7 @@
-//! Pods that no manifest shows: a program of the manifests makes them, or labels them.
+//! Pods that an operator creates or labels.
 
 use super::Expected::{self, Failed, Inconclusive, Passed};
-use super::all;
+use super::assert_exit_codes;
 
 const DEFINITION: &str = include_str!("../../../scenarios/manifests/prometheus-definition.yaml");
 const OPERATOR: &str = include_str!("../../../scenarios/manifests/prometheus-operator.yaml");
@@ -14,18 +14,19 @@ fn service(selector: &str, port: &str) -> String {
 }
 
 /// Applies the CRD, the operator and then a Prometheus with these fields, and checks the result.
-fn prometheus(operator: &str, fields: &str, more: &str, expected: Expected) {
-    let place = super::with("judged-operator", "a.yaml", &format!("{DEFINITION}---\n{operator}"));
-    let own = format!(
+fn run_prometheus(operator: &str, fields: &str, more: &str, expected: Expected) {
+    let dir =
+        super::dir_with_file("judged-operator", "a.yaml", &format!("{DEFINITION}---\n{operator}"));
+    let manifest = format!(
         "{{apiVersion: monitoring.coreos.com/v1, kind: Prometheus, metadata: {{name: p}}, spec: {{{fields}}}}}\n---\n{more}"
     );
-    std::fs::write(place.join("b.yaml"), own).expect("a file in the test's folder");
+    std::fs::write(dir.join("b.yaml"), manifest).expect("a file in the test's folder");
     let args = ["run", "a.yaml", "b.yaml", "--nodes", "2", "--lang", "en", "--plain"];
-    assert_eq!(expected.mismatch(&super::prova(&args, &place)), None, "{fields}");
+    assert_eq!(expected.mismatch(&super::prova(&args, &dir)), None, "{fields}");
 }
 
 #[test]
-fn a_prometheus_stands_as_its_pods_do() {
+fn prometheus_verdict_depends_on_its_pods() {
     let claim = |class: &str| {
         format!(
             "storage: {{volumeClaimTemplate: {{spec: {{{class} resources: {{requests: {{storage: 1Gi}}}}}}}}}}"
@@ -62,7 +63,7 @@ fn a_prometheus_stands_as_its_pods_do() {
         (Inconclusive("Prometheus/default/p: spec "), "resources: much".to_owned(), String::new()),
     ];
     for (expected, fields, more) in rows {
-        prometheus(OPERATOR, &fields, &more, expected);
+        run_prometheus(OPERATOR, &fields, &more, expected);
     }
     let without_rights = OPERATOR.replace("[statefulsets]", "[deployments]");
     let for_others =
@@ -70,10 +71,10 @@ fn a_prometheus_stands_as_its_pods_do() {
     let without_secrets = OPERATOR.replace("secrets, ", "");
     let by_name =
         OPERATOR.replace(r#"resources: ["*"]"#, "resources: [prometheuses, prometheuses/status]");
-    prometheus(&by_name, "", "", Passed);
-    prometheus(&without_rights, "", "", Failed("prometheus-operator…create statefulsets"));
-    prometheus(&without_secrets, "", "", Inconclusive("create secrets"));
-    prometheus(&for_others, "", "", Inconclusive("--namespaces"));
+    run_prometheus(&by_name, "", "", Passed);
+    run_prometheus(&without_rights, "", "", Failed("prometheus-operator…create statefulsets"));
+    run_prometheus(&without_secrets, "", "", Inconclusive("create secrets"));
+    run_prometheus(&for_others, "", "", Inconclusive("--namespaces"));
 }
 
 #[test]
@@ -91,7 +92,7 @@ fn the_managers_of_longhorn_label_themselves() {
             service("longhorn.io/admission-webhook: longhorn-admission-webhook", "9502")
         )
     };
-    all(
+    assert_exit_codes(
         "judged-longhorn",
         &[
             (Passed, managers("update")),
@@ -101,9 +102,9 @@ fn the_managers_of_longhorn_label_themselves() {
 }
 
 #[test]
-fn a_replica_that_a_stopped_operator_owes_is_missing_at_the_end() {
-    let story = include_str!("../../../scenarios/operator.ron");
-    let steps = &story[..story.find("    expect: [").expect("expectations")];
+fn run_fails_if_a_stopped_operator_leaves_a_replica_missing() {
+    let source = include_str!("../../../scenarios/operator.ron");
+    let steps = &source[..source.find("    expect: [").expect("expectations")];
     let steps = steps
         .replace(
             r#""manifests/prometheus-definition.yaml""#,
@@ -112,6 +113,6 @@ fn a_replica_that_a_stopped_operator_owes_is_missing_at_the_end() {
         .replace(r#""manifests/prometheus-operator.yaml""#, &format!("inline(r#\"{OPERATOR}\"#)"));
     for (expected, replicas) in [(Passed, 1), (Failed("prometheus/ana: 2 ready of 3"), 0)] {
         let text = steps.replace(r#"operator", 1)"#, &format!(r#"operator", {replicas})"#)) + ")";
-        assert_eq!(super::judged("judged-owed", "s.ron", &text, expected), None);
+        assert_eq!(super::exit_code_mismatch("judged-owed", "s.ron", &text, expected), None);
     }
 }

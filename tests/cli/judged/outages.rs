@@ -1,10 +1,10 @@
-//! The end is judged by what is true, also where the cluster cannot tell it.
+//! The verdict uses the actual final state, even if the cluster reports a stale one.
 
 use super::Expected::{self, Failed, Passed, Refused};
-use super::{judged, pod};
+use super::{exit_code_mismatch, pod};
 
-/// Plays a pod on `n1` for three minutes with these steps, each as second and action.
-fn ends(folder: &str, planes: u32, rows: &[(Expected, &[(u32, &str)])]) {
+/// Runs a pod on `n1` for three minutes. Each step is (seconds, action).
+fn assert_outcomes(folder: &str, planes: u32, rows: &[(Expected, &[(u32, &str)])]) {
     for (expected, steps) in rows {
         let steps = steps.iter().map(|(at, action)| format!(r#"(at: "{at}s", do: {action}),"#));
         let text = format!(
@@ -13,12 +13,12 @@ fn ends(folder: &str, planes: u32, rows: &[(Expected, &[(u32, &str)])]) {
             pod("nodeName: n1,", ""),
             steps.collect::<String>()
         );
-        assert_eq!(judged(folder, "s.ron", &text, *expected), None);
+        assert_eq!(exit_code_mismatch(folder, "s.ron", &text, *expected), None);
     }
 }
 
 #[test]
-fn a_pod_that_is_only_believed_to_be_ready_is_down() {
+fn pod_with_a_stale_ready_status_fails_the_run() {
     let (plane, node) = ((60, "crash(control_plane(1))"), r#"crash(node("n1"))"#);
     let unnoticed = Failed("failed: pod/p…on n1; Kubernetes still");
     let rows: [(Expected, &[_]); 5] = [
@@ -28,19 +28,19 @@ fn a_pod_that_is_only_believed_to_be_ready_is_down() {
         (unnoticed, &[(170, node)]),
         (unnoticed, &[(150, r#"pause(kubelet("n1"))"#), (151, r#"hang(of: "pod/p")"#)]),
     ];
-    ends("judged-unnoticed", 1, &rows);
+    assert_outcomes("judged-unnoticed", 1, &rows);
 }
 
 #[test]
-fn a_restore_counts_when_a_majority_starts_from_it() {
+fn snapshot_restore_needs_a_majority_of_members() {
     let (save, restore) = (
         (30, r#"snapshot_save("a")"#),
         (100, r#"snapshot_restore(name: "a", bump_revision: 1000000)"#),
     );
     let off = [(90, "crash(control_plane(1))"), (90, "crash(control_plane(2))")];
-    let leads = (150, r#"etcdctl("put a b")"#);
+    let put = (150, r#"etcdctl("put a b")"#);
     let rows: [(Expected, &[_]); 3] = [
-        (Passed, &[save, (40, "crash(etcd(1))"), (40, "crash(etcd(2))"), restore, leads]),
+        (Passed, &[save, (40, "crash(etcd(1))"), (40, "crash(etcd(2))"), restore, put]),
         (Failed("majority…1/3"), &[save, off[0], off[1], restore]),
         (
             Passed,
@@ -54,9 +54,13 @@ fn a_restore_counts_when_a_majority_starts_from_it() {
             ],
         ),
     ];
-    ends("judged-restore", 3, &rows);
+    assert_outcomes("judged-restore", 3, &rows);
     let unsaved = [(20, "crash(etcd(1))"), save, (35, "recover(etcd(1))")];
-    ends("judged-restore", 1, &[(Failed("etcdctl snapshot save: no snapshot"), &unsaved)]);
+    assert_outcomes(
+        "judged-restore",
+        1,
+        &[(Failed("etcdctl snapshot save: no snapshot"), &unsaved)],
+    );
 }
 
 #[test]
@@ -73,17 +77,17 @@ fn without_controllers_the_pods_of_a_workload_are_counted() {
             r##"(title: "t", until: "2m", apply: [inline(r#"{set}"#)],
             steps: [(at: "60s", do: crash(controller_manager(1))), (at: "70s", do: {step})])"##
         );
-        assert_eq!(judged("judged-unattended", "s.ron", &text, expected), None);
+        assert_eq!(exit_code_mismatch("judged-unattended", "s.ron", &text, expected), None);
     }
 }
 
 #[test]
-fn programs_of_one_machine_cannot_be_parted() {
+fn processes_on_one_machine_cannot_be_partitioned() {
     for (expected, external) in [(Refused("P0508…control_plane(1)"), false), (Passed, true)] {
         let text = format!(
             r#"(title: "t", until: "1m", cluster: (external_etcd: {external}),
             steps: [(at: "30s", do: partition(a: [etcd(1)], b: [apiserver(1)], for: "1s"))])"#
         );
-        assert_eq!(judged("judged-parted", "s.ron", &text, expected), None);
+        assert_eq!(exit_code_mismatch("judged-parted", "s.ron", &text, expected), None);
     }
 }

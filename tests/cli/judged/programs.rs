@@ -1,8 +1,7 @@
-//! Programs, images and configuration that a real cluster would not get to work, or of which nobody can
-//! tell.
+//! Programs, images and configurations that would fail on a real cluster, or whose outcome is unknown.
 
 use super::Expected::{Failed, FailedProbe, Inconclusive, Passed};
-use super::{all, pod};
+use super::{assert_exit_codes, pod};
 
 fn job(command: &str) -> String {
     format!(
@@ -11,7 +10,7 @@ fn job(command: &str) -> String {
     )
 }
 
-fn map(key: &str, text: &str) -> String {
+fn config_map(key: &str, text: &str) -> String {
     let text = text.replace('\n', "\\n");
     format!(
         "{{apiVersion: v1, kind: ConfigMap, metadata: {{name: m}}, data: {{{key}: \"{text}\"}}}}\n---\n"
@@ -19,7 +18,7 @@ fn map(key: &str, text: &str) -> String {
 }
 
 #[test]
-fn a_job_whose_end_nobody_can_tell_is_not_called_good() {
+fn job_with_an_unknown_outcome_is_inconclusive() {
     let rows = [
         (
             Inconclusive("command ($(date +%u))"),
@@ -46,11 +45,11 @@ fn a_job_whose_end_nobody_can_tell_is_not_called_good() {
             job("[kubectl, get, pods]").replace("busybox:1.36", "bitnami/kubectl"),
         ),
     ];
-    all("judged-ends", &rows);
+    assert_exit_codes("judged-ends", &rows);
 }
 
 #[test]
-fn images_must_be_there_and_be_told_enough() {
+fn images_must_exist_and_have_required_configuration() {
     let image = |image: &str| pod("", "").replace("image: nginx", &format!("image: \"{image}\""));
     let hello = "{apiVersion: v1, kind: Service, metadata: {name: hello}, \
                  spec: {selector: {app: p}, ports: [{port: 80}]}}";
@@ -76,43 +75,49 @@ fn images_must_be_there_and_be_told_enough() {
         (Failed("ImagePullBackOff…authorization failed"), image("ngnix")),
         (Failed("ImagePullBackOff…manifest.v1+prettyjws"), image("nginx:1.7.9")),
         (Failed("ImagePullBackOff…manifest.v1+prettyjws"), image("registry.k8s.io/redis:e2e")),
-        // Its nginx looks for `hello` when it starts.
+        // nginx in this image resolves `hello` at startup.
         (Failed("CrashLoopBackOff…(Error, 1)"), image("gcr.io/google-samples/hello-frontend:1.0")),
         (Passed, format!("{hello}\n---\n{}", image("gcr.io/google-samples/hello-frontend:1.0"))),
         (Inconclusive("image (harbor.local/web)"), image("harbor.local/web")),
         (Passed, image("shop/web:1")),
     ];
-    all("judged-images", &rows);
+    assert_exit_codes("judged-images", &rows);
 }
 
 #[test]
-fn a_probe_asks_where_the_program_listens() {
-    let asks = |image: &str, more: &str| {
+fn probe_must_target_a_listening_port() {
+    let probed_pod = |image: &str, more: &str| {
         let probe = format!("readinessProbe: {{httpGet: {{path: /healthz, port: 8081}}}}, {more}");
         pod("", &probe).replace("image: nginx", &format!("image: {image}"))
     };
     let rows = [
-        // The list of ports is no promise.
-        (Inconclusive("readinessProbe (8081)"), asks("shop/web", "ports: [{containerPort: 8080}]")),
+        // The declared ports are only informational.
         (
             Inconclusive("readinessProbe (8081)"),
-            asks("shop/web", "env: [{name: PORT, value: \"3000\"}]"),
+            probed_pod("shop/web", "ports: [{containerPort: 8080}]"),
         ),
-        // Where it tells its health is known, and not what else it opens.
         (
             Inconclusive("readinessProbe (8081)"),
-            asks("haproxytech/kubernetes-ingress:3.1", "ports: [{containerPort: 8080}]"),
+            probed_pod("shop/web", "env: [{name: PORT, value: \"3000\"}]"),
         ),
-        (Passed, asks("ghcr.io/kedacore/keda:2.17.0", "ports: [{containerPort: 8080}]")),
-        (Passed, asks("shop/web", "ports: [{containerPort: 8081}]")),
-        (Passed, asks("shop/web", "ports: [{containerPort: 8080}], args: [\"--health=:8081\"]")),
-        (Passed, asks("shop/web", "")),
+        // The image's health port is known, but its other ports are not.
+        (
+            Inconclusive("readinessProbe (8081)"),
+            probed_pod("haproxytech/kubernetes-ingress:3.1", "ports: [{containerPort: 8080}]"),
+        ),
+        (Passed, probed_pod("ghcr.io/kedacore/keda:2.17.0", "ports: [{containerPort: 8080}]")),
+        (Passed, probed_pod("shop/web", "ports: [{containerPort: 8081}]")),
+        (
+            Passed,
+            probed_pod("shop/web", "ports: [{containerPort: 8080}], args: [\"--health=:8081\"]"),
+        ),
+        (Passed, probed_pod("shop/web", "")),
     ];
-    all("judged-ports", &rows);
+    assert_exit_codes("judged-ports", &rows);
 }
 
 #[test]
-fn programs_are_told_what_they_take() {
+fn known_programs_fail_on_invalid_configuration() {
     let runs =
         |image: &str, more: &str| pod("", more).replace("image: nginx", &format!("image: {image}"));
     let password = "{name: MYSQL_ROOT_PASSWORD, value: x}";
@@ -137,15 +142,15 @@ fn programs_are_told_what_they_take() {
             runs("tomcat:10", "readinessProbe: {httpGet: {path: /, port: 8080}}"),
         ),
     ];
-    all("judged-told", &rows);
+    assert_exit_codes("judged-told", &rows);
 }
 
 #[test]
-fn programs_find_the_files_that_they_are_told_to_read() {
+fn config_files_in_arguments_must_exist() {
     let reads = |key: &str| {
         let mount = "args: [\"--config=/etc/app/config.yml\"], volumeMounts: [{name: v, mountPath: /etc/app}]";
         let pod = pod("volumes: [{name: v, configMap: {name: m}}],", mount);
-        format!("{}{}", map(key, "a: b"), pod.replace("image: nginx", "image: shop/web"))
+        format!("{}{}", config_map(key, "a: b"), pod.replace("image: nginx", "image: shop/web"))
     };
     let runs =
         |image: &str, more: &str| pod("", more).replace("image: nginx", &format!("image: {image}"));
@@ -167,42 +172,45 @@ fn programs_find_the_files_that_they_are_told_to_read() {
         ),
         (Passed, runs("prom/prometheus:v2.53.0", "")),
     ];
-    all("judged-files", &rows);
+    assert_exit_codes("judged-files", &rows);
 }
 
 #[test]
-fn a_path_that_is_given_first_is_a_program_or_a_file() {
-    let given = |image: &str, path: &str, source: &str| {
+fn leading_path_argument_is_an_executable_or_a_config_file() {
+    let pod_with_arg = |image: &str, path: &str, source: &str| {
         let mount = format!("args: [{path}], volumeMounts: [{{name: v, mountPath: /given}}]");
         let pod = pod(&format!("volumes: [{{name: v, {source}}}],"), &mount);
         format!(
             "{}{}",
-            map("a.conf", "a b"),
+            config_map("a.conf", "a b"),
             pod.replace("image: nginx", &format!("image: {image}"))
         )
     };
     let files = "configMap: {name: m}";
     let renamed = "configMap: {name: m, items: [{key: a.conf, path: a.yml}]}";
     let rows = [
-        (Passed, given("redis:7", "/given/a.conf", files)),
-        (Failed("CrashLoopBackOff…(Error, 1)"), given("redis:7", "/given/b.conf", "emptyDir: {}")),
-        (Passed, given("registry:2", "/given/a.yml", renamed)),
-        (Passed, given("acme/server:1", "/given/a.conf", files)),
-        // This image has no program of its own.
+        (Passed, pod_with_arg("redis:7", "/given/a.conf", files)),
+        (
+            Failed("CrashLoopBackOff…(Error, 1)"),
+            pod_with_arg("redis:7", "/given/b.conf", "emptyDir: {}"),
+        ),
+        (Passed, pod_with_arg("registry:2", "/given/a.yml", renamed)),
+        (Passed, pod_with_arg("acme/server:1", "/given/a.conf", files)),
+        // This image has no entrypoint.
         (
             Failed("exec: \"/given/a.conf\": permission denied"),
-            given("busybox", "/given/a.conf", files),
+            pod_with_arg("busybox", "/given/a.conf", files),
         ),
         (
             Inconclusive("containers[c].command"),
-            given("acme/server:1", "/given/store", "emptyDir: {}"),
+            pod_with_arg("acme/server:1", "/given/store", "emptyDir: {}"),
         ),
     ];
-    all("judged-first-words", &rows);
+    assert_exit_codes("judged-first-words", &rows);
 }
 
 #[test]
-fn what_has_nothing_to_do_is_no_fault() {
+fn unused_objects_pass_but_broken_references_fail() {
     let daemons = |selector: &str| {
         format!(
             "{{apiVersion: apps/v1, kind: DaemonSet, metadata: {{name: d}}, spec: {{selector: {{matchLabels: {{app: d}}}}, \
@@ -224,84 +232,81 @@ fn what_has_nothing_to_do_is_no_fault() {
             "{{apiVersion: v1, kind: Service, metadata: {{name: {name}}}, spec: {{selector: {{app: d}}, ports: [{{port: 80}}]}}}}"
         )
     };
-    let leads_to = |port: &str| {
+    let routed_to = |port: &str| {
         let ingress = ingress.replace("number: 80", port);
         format!("{ingress}\n---\n{}\n---\n{}", deployment("web"), service("web"))
     };
     let rows = [
         (Passed, daemons("kubernetes.io/os: linux")),
-        // That may be meant so: a word beside the answer says it.
+        // This may be intentional, so it only gets a note.
         (Passed, daemons("kubernetes.io/os: windows")),
         (Passed, scaler.to_owned()),
-        // Beside others of its kind the name is a wrong one.
+        // If other Deployments exist, the target name is probably a typo.
         (
             Failed("failed: horizontalpodautoscaler/h…deployment/web"),
             format!("{scaler}\n---\n{}", deployment("webb")),
         ),
         (Passed, format!("{scaler}\n---\n{}", deployment("web"))),
-        // Beside an application, a door that leads nowhere is as down as a Service without pods.
+        // If there is a workload, an Ingress without a backend fails, like a Service without pods.
         (Passed, ingress.to_owned()),
         (Failed("failed: ingress/i…service/web"), format!("{ingress}\n---\n{}", deployment("web"))),
         (
             Failed("failed: ingress/i…service/web"),
             format!("{ingress}\n---\n{}\n---\n{}", deployment("webb"), service("webb")),
         ),
-        (Failed("service/web, port 81"), leads_to("number: 81")),
-        (Failed("service/web, port http"), leads_to("name: http")),
+        (Failed("service/web, port 81"), routed_to("number: 81")),
+        (Failed("service/web, port http"), routed_to("name: http")),
         (Passed, ingress.replace("number: 80", "name: use-annotation")),
         (Passed, format!("{ingress}\n---\n{}\n---\n{}", deployment("web"), service("web"))),
     ];
-    all("judged-nobody", &rows);
+    assert_exit_codes("judged-nobody", &rows);
 }
 
 #[test]
-fn an_autoscaler_that_can_never_scale_is_a_fault() {
-    let works = |kind: &str| {
+fn autoscaler_that_can_never_scale_fails() {
+    let workload = |kind: &str| {
         format!(
             "{{apiVersion: apps/v1, kind: {kind}, metadata: {{name: web}}, spec: {{selector: {{matchLabels: {{app: {kind}}}}}, \
              template: {{metadata: {{labels: {{app: {kind}}}}}, spec: {{containers: [{{name: c, image: nginx}}]}}}}}}}}"
         )
     };
-    let scales = |name: &str, target: &str| {
+    let hpa = |name: &str, target: &str| {
         format!(
             "\n---\n{{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {{name: {name}}}, \
              spec: {{maxReplicas: 3, scaleTargetRef: {{{target}, name: web}}}}}}"
         )
     };
-    let (deployment, daemons) = (works("Deployment"), works("DaemonSet"));
-    let first = scales("a", "apiVersion: apps/v1, kind: Deployment");
+    let (deployment, daemons) = (workload("Deployment"), workload("DaemonSet"));
+    let first = hpa("a", "apiVersion: apps/v1, kind: Deployment");
     let rows = [
         (Passed, format!("{deployment}{first}")),
         // Only the group counts.
-        (Passed, deployment.clone() + &scales("a", "apiVersion: apps/v1beta1, kind: Deployment")),
+        (Passed, deployment.clone() + &hpa("a", "apiVersion: apps/v1beta1, kind: Deployment")),
         (
             Failed("no matches for kind \"Deployment\" in group \"extensions\""),
-            deployment.clone() + &scales("a", "apiVersion: extensions/v1beta1, kind: Deployment"),
+            deployment.clone() + &hpa("a", "apiVersion: extensions/v1beta1, kind: Deployment"),
         ),
         (
             Failed("could not find the requested resource"),
-            daemons.clone() + &scales("a", "apiVersion: apps/v1, kind: DaemonSet"),
+            daemons.clone() + &hpa("a", "apiVersion: apps/v1, kind: DaemonSet"),
         ),
         // There is no such Deployment, but something else of that name.
         (
             Failed("failed: horizontalpodautoscaler/a…deployment/web"),
-            daemons + &scales("a", "apiVersion: apps/v1, kind: Deployment"),
+            daemons + &hpa("a", "apiVersion: apps/v1, kind: Deployment"),
         ),
         (
             Failed("failed: horizontalpodautoscaler/a…statefulset/web"),
-            deployment.clone() + &scales("a", "apiVersion: apps/v1, kind: StatefulSet"),
+            deployment.clone() + &hpa("a", "apiVersion: apps/v1, kind: StatefulSet"),
         ),
-        // What others define may come from elsewhere.
-        (
-            Passed,
-            deployment.clone() + &scales("a", "apiVersion: argoproj.io/v1alpha1, kind: Rollout"),
-        ),
+        // A custom resource may be created elsewhere.
+        (Passed, deployment.clone() + &hpa("a", "apiVersion: argoproj.io/v1alpha1, kind: Rollout")),
         (
             Failed("controlled by more than one HPA"),
-            deployment + &first + &scales("b", "apiVersion: apps/v1, kind: Deployment"),
+            deployment + &first + &hpa("b", "apiVersion: apps/v1, kind: Deployment"),
         ),
     ];
-    all("judged-autoscalers", &rows);
+    assert_exit_codes("judged-autoscalers", &rows);
 }
 
 #[test]
@@ -310,11 +315,11 @@ fn configuration_in_the_manifests_is_read() {
         let mounts = format!(
             "readinessProbe: {{httpGet: {{path: /, port: {port}}}}}, volumeMounts: [{{name: v, mountPath: /etc/nginx/conf.d}}]"
         );
-        map("d.conf", text) + &pod("volumes: [{name: v, configMap: {name: m}}],", &mounts)
+        config_map("d.conf", text) + &pod("volumes: [{name: v, configMap: {name: m}}],", &mounts)
     };
     let script = |text: &str| {
         let command = "command: [sh, /s/run.sh], volumeMounts: [{name: v, mountPath: /s}]";
-        map("run.sh", text) + &pod("volumes: [{name: v, configMap: {name: m}}],", command)
+        config_map("run.sh", text) + &pod("volumes: [{name: v, configMap: {name: m}}],", command)
     };
     let writes = |count: u32| {
         let command = format!("dd if=/dev/zero of=/tmp/f bs=1M count={count}; sleep 3600");
@@ -325,7 +330,7 @@ fn configuration_in_the_manifests_is_read() {
     };
     let rows = [
         (Passed, web("server {\n  listen 8080;\n}", 8080)),
-        // The list of ports is no promise.
+        // The declared ports are only informational.
         (
             Passed,
             web("server {\n  listen 8080;\n}", 8080)
@@ -342,15 +347,15 @@ fn configuration_in_the_manifests_is_read() {
         (Passed, writes(20)),
         (Inconclusive("limits.ephemeral-storage"), writes(200)),
     ];
-    all("judged-configuration", &rows);
+    assert_exit_codes("judged-configuration", &rows);
 }
 
 #[test]
-fn what_cannot_be_mounted_is_not_called_good() {
+fn questionable_mounts_are_inconclusive() {
     let mount = |source: &str, path: &str, part: &str| {
         let mount = format!("volumeMounts: [{{name: v, mountPath: {path}, subPath: {part}}}]");
         let pod = pod(&format!("volumes: [{{name: v, {source}}}],"), &mount);
-        format!("{}{pod}", map("a.conf", "server { listen 80; }"))
+        format!("{}{pod}", config_map("a.conf", "server { listen 80; }"))
     };
     let (map, empty) = ("configMap: {name: m}", "emptyDir: {}");
     let profile = "annotations: {container.apparmor.security.beta.kubernetes.io/c: localhost/x}";
@@ -366,5 +371,5 @@ fn what_cannot_be_mounted_is_not_called_good() {
         ),
         (Inconclusive("container.apparmor"), pod("", "").replace("labels: {app: p}", profile)),
     ];
-    all("judged-mounts", &rows);
+    assert_exit_codes("judged-mounts", &rows);
 }

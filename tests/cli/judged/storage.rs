@@ -1,7 +1,7 @@
-//! Claims: whether they get a volume, and what the end of a run says of those that no pod uses.
+//! PersistentVolumeClaim binding, and the verdict for claims that no pod uses.
 
 use super::Expected::{Failed, Inconclusive, Passed};
-use super::{all, mounts, out, pod, prova, with};
+use super::{assert_exit_codes, dir_with_file, out, pod, pod_with_volume, prova};
 
 /// A claim with these fields in its metadata and in its spec.
 fn claim(meta: &str, spec: &str) -> String {
@@ -11,7 +11,7 @@ fn claim(meta: &str, spec: &str) -> String {
     )
 }
 
-/// A volume that somebody has made.
+/// A statically provisioned volume.
 fn volume(meta: &str, spec: &str, size: &str) -> String {
     format!(
         "{{apiVersion: v1, kind: PersistentVolume, metadata: {{name: pv, {meta}}}, spec: {{{spec} \
@@ -25,93 +25,96 @@ fn class(name: &str, provisioner: &str) -> String {
     )
 }
 
-fn together(parts: &[String]) -> String {
+fn join_documents(parts: &[String]) -> String {
     parts.join("\n---\n")
 }
 
 #[test]
-fn the_old_annotation_of_a_class_counts_first() {
+fn beta_storage_class_annotation_takes_precedence() {
     let old = |name: &str| {
         format!("annotations: {{volume.beta.kubernetes.io/storage-class: \"{name}\"}}")
     };
-    let user = mounts("persistentVolumeClaim: {claimName: c}");
+    let user = pod_with_volume("persistentVolumeClaim: {claimName: c}");
     let rows = [
         (
             Failed("storageclass…\"typo\" not found"),
-            together(&[claim(&old("typo"), ""), user.clone()]),
+            join_documents(&[claim(&old("typo"), ""), user.clone()]),
         ),
         (
             Failed("storageclass…\"typo\" not found"),
-            together(&[claim(&old("typo"), "storageClassName: standard,"), user.clone()]),
+            join_documents(&[claim(&old("typo"), "storageClassName: standard,"), user.clone()]),
         ),
-        (Passed, together(&[claim(&old("standard"), ""), user.clone()])),
+        (Passed, join_documents(&[claim(&old("standard"), ""), user.clone()])),
         (
             Passed,
-            together(&[
+            join_documents(&[
                 volume(&old("manual"), "", "2Gi"),
                 claim("", "storageClassName: manual,"),
                 user,
             ]),
         ),
     ];
-    all("judged-old-class", &rows);
+    assert_exit_codes("judged-old-class", &rows);
 }
 
 #[test]
-fn nobody_makes_what_the_driver_of_a_class_cannot() {
-    let user = mounts("persistentVolumeClaim: {claimName: c}");
+fn claim_unsupported_by_the_provisioner_gets_no_volume() {
+    let user = pod_with_volume("persistentVolumeClaim: {claimName: c}");
     let raw = pod(
         "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}],",
         "volumeDevices: [{name: v, devicePath: /dev/x}]",
     );
     let selects = "selector: {matchLabels: {disk: ssd}},";
     let rows = [
-        (Passed, together(&[claim("", ""), user.clone()])),
+        (Passed, join_documents(&[claim("", ""), user.clone()])),
         (
             Failed("does not support block volume"),
-            together(&[claim("", "volumeMode: Block,"), raw]),
+            join_documents(&[claim("", "volumeMode: Block,"), raw]),
         ),
-        (Failed("Selector is not supported"), together(&[claim("", selects), user.clone()])),
-        // It makes folders where the first pod runs, and nobody waits for one.
+        (Failed("Selector is not supported"), join_documents(&[claim("", selects), user.clone()])),
+        // The local-path provisioner needs a scheduled pod, but this class binds immediately.
         (
             Failed("no node was specified"),
-            together(&[
+            join_documents(&[
                 class("fast", "rancher.io/local-path"),
                 claim("", "storageClassName: fast,"),
                 user,
             ]),
         ),
     ];
-    all("judged-drivers", &rows);
+    assert_exit_codes("judged-drivers", &rows);
 }
 
 #[test]
-fn a_claim_without_pods_that_gets_no_volume_is_told() {
+fn unused_unbound_claim_is_reported() {
     let typo = claim("", "storageClassName: typo,");
     let manual = claim("", "storageClassName: manual,");
     let rows = [
-        // It waits for its first pod.
+        // The claim waits for its first consumer.
         (Passed, claim("", "")),
-        // Beside others the name is a wrong one.
+        // If other classes exist, the name is probably a typo.
         (
             Failed("failed: persistentvolumeclaim/c…\"typo\" not found"),
-            together(&[class("fast", "disk.example.com"), typo.clone()]),
+            join_documents(&[class("fast", "disk.example.com"), typo.clone()]),
         ),
-        // Whoever makes that class' volumes is not in the files.
+        // The class's provisioner is not in the manifests.
         (
             Inconclusive("StorageClass/fast: provisioner"),
-            together(&[class("fast", "disk.example.com"), claim("", "storageClassName: fast,")]),
+            join_documents(&[
+                class("fast", "disk.example.com"),
+                claim("", "storageClassName: fast,"),
+            ]),
         ),
         (
             Failed("failed: persistentvolumeclaim/c…\"manual\" not found"),
-            together(&[volume("", "storageClassName: manual,", "1Gi"), manual.clone()]),
+            join_documents(&[volume("", "storageClassName: manual,", "1Gi"), manual.clone()]),
         ),
-        (Passed, together(&[volume("", "storageClassName: manual,", "2Gi"), manual])),
-        // The class may come from elsewhere: a word says that it is not here.
+        (Passed, join_documents(&[volume("", "storageClassName: manual,", "2Gi"), manual])),
+        // The class may be defined elsewhere, so it only gets a note.
         (Passed, typo.clone()),
     ];
-    all("judged-lone-claims", &rows);
-    let place = with("judged-lone-claim", "m.yaml", &typo);
-    let told = out(&prova(&["run", "m.yaml", "--lang", "en", "--plain"], &place));
-    assert!(told.contains("it gets no volume: storageclass.storage.k8s.io \"typo\""), "{told}");
+    assert_exit_codes("judged-lone-claims", &rows);
+    let dir = dir_with_file("judged-lone-claim", "m.yaml", &typo);
+    let output = out(&prova(&["run", "m.yaml", "--lang", "en", "--plain"], &dir));
+    assert!(output.contains("it gets no volume: storageclass.storage.k8s.io \"typo\""), "{output}");
 }

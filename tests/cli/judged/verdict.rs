@@ -8,21 +8,25 @@ use prova::scenario::{Overrides, load};
 use serde_json::Value;
 
 use super::Expected::{self, Failed, Passed, Refused};
-use super::{DOWN, UNTOLD, UP, code, mounts, out, pod, prova, with};
+use super::{FAILED, INCONCLUSIVE, PASSED, code, dir_with_file, out, pod, pod_with_volume, prova};
 
 /// A manifest for each status, with its exit code.
 fn manifests() -> [(VerdictStatus, i32, String); 3] {
     [
-        (VerdictStatus::Passed, UP, pod("", "")),
-        (VerdictStatus::Failed, DOWN, pod("nodeSelector: {disk: none},", "")),
-        (VerdictStatus::Inconclusive, UNTOLD, mounts("nfs: {server: 10.0.0.9, path: /}")),
+        (VerdictStatus::Passed, PASSED, pod("", "")),
+        (VerdictStatus::Failed, FAILED, pod("nodeSelector: {disk: none},", "")),
+        (
+            VerdictStatus::Inconclusive,
+            INCONCLUSIVE,
+            pod_with_volume("nfs: {server: 10.0.0.9, path: /}"),
+        ),
     ]
 }
 
 /// The exit code and the output of `prova run` on one file.
 fn run(folder: &str, file: &str, text: &str, more: &[&str]) -> (i32, String) {
-    let words = [&["run", file, "-q", "--plain", "--lang", "en"], more].concat();
-    let output = prova(&words, &with(folder, file, text));
+    let args = [&["run", file, "-q", "--plain", "--lang", "en"], more].concat();
+    let output = prova(&args, &dir_with_file(folder, file, text));
     let all = format!("{} {}", out(&output), String::from_utf8_lossy(&output.stderr));
     (code(&output), all.split_whitespace().collect::<Vec<_>>().join(" "))
 }
@@ -30,7 +34,7 @@ fn run(folder: &str, file: &str, text: &str, more: &[&str]) -> (i32, String) {
 #[track_caller]
 fn assert_result(folder: &str, file: &str, text: &str, flags: &[&str], expected: Expected) {
     let args = [&["run", file, "-q", "--plain", "--lang", "en"], flags].concat();
-    assert_eq!(expected.mismatch(&prova(&args, &with(folder, file, text))), None);
+    assert_eq!(expected.mismatch(&prova(&args, &dir_with_file(folder, file, text))), None);
 }
 
 fn scenario(cluster: &str, expect: &str) -> String {
@@ -44,21 +48,21 @@ fn scenario(cluster: &str, expect: &str) -> String {
 #[test]
 fn every_front_end_shows_the_same_status() {
     for (status, exit, manifest) in manifests() {
-        let (place, word) = (with("verdict-same", "m.yaml", &manifest), status.word());
+        let (dir, word) = (dir_with_file("verdict-same", "m.yaml", &manifest), status.word());
         let ask =
-            |words: &[&str]| prova(&[words, &["--until", "40s", "--lang", "en"]].concat(), &place);
+            |args: &[&str]| prova(&[args, &["--until", "40s", "--lang", "en"]].concat(), &dir);
         let commands: [(&[&str], &str); 3] = [
             (&["run", "m.yaml"], "/status"),
             (&["sweep", "m.yaml", "--seeds", "1..2", "--measure", "elections"], "/status"),
             (&["compare", "m.yaml", "m.yaml"], "/runs/0/status"),
         ];
-        for (words, field) in commands {
-            let output = ask(&[words, &["--json"]].concat());
+        for (args, field) in commands {
+            let output = ask(&[args, &["--json"]].concat());
             let json: Value = serde_json::from_str(out(&output).lines().last().unwrap()).unwrap();
             assert_eq!(
                 (code(&output), json.pointer(field)),
                 (exit, Some(&word.into())),
-                "{words:?}"
+                "{args:?}"
             );
         }
         let map = out(&ask(&["frame", "m.yaml", "--keys", "end"]));
@@ -93,42 +97,42 @@ fn the_library_has_the_status_and_the_assumptions() {
 
 #[test]
 fn a_failure_outweighs_an_inconclusive_side_of_a_comparison() {
-    let [_, (_, _, failing), (_, _, open)] = manifests();
-    with("verdict-compare", "a.yaml", &open);
-    let place = with("verdict-compare", "b.yaml", &failing);
-    let output = prova(&["compare", "a.yaml", "b.yaml", "--until", "40s", "--lang", "en"], &place);
+    let [_, (_, _, failing), (_, _, inconclusive)] = manifests();
+    dir_with_file("verdict-compare", "a.yaml", &inconclusive);
+    let dir = dir_with_file("verdict-compare", "b.yaml", &failing);
+    let output = prova(&["compare", "a.yaml", "b.yaml", "--until", "40s", "--lang", "en"], &dir);
     for cause in ["a.yaml: Pod/default/p: spec.volumes[v].nfs", "b.yaml: …pod/p ready"] {
         assert_eq!(Failed(cause).mismatch(&output), None);
     }
 }
 
 #[test]
-fn a_verdict_says_that_it_assumes_the_images() {
+fn verdict_lists_the_image_pull_assumption() {
     let manifest = pod("", "").replace("nginx", "ghcr.io/shop/wbe");
     let (exit, text) = run("verdict-images", "m.yaml", &manifest, &["--until", "40s"]);
-    assert_eq!(exit, UP);
+    assert_eq!(exit, PASSED);
     assert!(text.contains("images exist and can be pulled: ghcr.io/shop/wbe"), "{text}");
 }
 
 #[test]
-fn a_window_without_any_event_is_judged() {
+fn window_without_events_is_still_evaluated() {
     let window = |word| {
         scenario("", &format!(r#"{word}(that: cordoned("n1"), from: "44001ms", until: "44002ms")"#))
     };
     assert_result("verdict-quiet", "s.ron", &window("always"), &[], Failed("unschedulable=false"));
-    assert_eq!(run("verdict-quiet", "s.ron", &window("never"), &[]).0, UP);
+    assert_eq!(run("verdict-quiet", "s.ron", &window("never"), &[]).0, PASSED);
 }
 
 #[test]
 fn a_failed_all_names_the_part_that_failed() {
     let both = r#"eventually(that: all([event(reason: "Scheduled"), event(reason: "Killing")]))"#;
     let (exit, text) = run("verdict-all", "s.ron", &scenario("", both), &[]);
-    assert_eq!(exit, DOWN);
+    assert_eq!(exit, FAILED);
     assert!(text.contains("event(Killing): not seen"), "{text}");
 }
 
 #[test]
-fn patterns_are_read_by_every_predicate() {
+fn every_predicate_accepts_name_patterns() {
     let expect = r#"
         eventually(that: field(of: "pod/p*", path: "spec.containers[0].image", is: "nginx")),
         eventually(that: condition(of: "node/n*", kind: "Ready", is: True)),
@@ -136,7 +140,7 @@ fn patterns_are_read_by_every_predicate() {
         eventually(that: ready("deployment/kube-system/core*")),
         never(that: field(of: "node/n*", path: "metadata.name", is: "n1"), from: "10s")"#;
     let (exit, text) = run("verdict-patterns", "s.ron", &scenario("", expect), &[]);
-    assert_eq!(exit, UP, "{text}");
+    assert_eq!(exit, PASSED, "{text}");
 }
 
 #[test]
@@ -149,8 +153,8 @@ fn a_predicate_that_can_never_hold_is_refused() {
             r#"condition(of: "configmap/kube-root-ca.crt", kind: "Ready", is: True)"#,
         ),
     ];
-    for (cause, that) in predicates {
-        let text = scenario("", &format!("never(that: {that})"));
+    for (cause, predicate) in predicates {
+        let text = scenario("", &format!("never(that: {predicate})"));
         assert_result("verdict-refused", "s.ron", &text, &[], Refused(cause));
     }
 }
@@ -169,20 +173,21 @@ fn events_are_seen_in_a_large_cluster_too() {
 }
 
 #[test]
-fn repeats_are_folded_unless_all_are_asked_for() {
+fn repeated_messages_are_collapsed_unless_verbose() {
     let numbered = |manifest: String| -> String {
         let copy = |number| manifest.replace("name: p,", &format!("name: p{number},")) + "---\n";
         (0..30).map(copy).collect()
     };
-    let [_, (_, _, failing), (_, _, open)] = manifests();
-    let (exit, text) = run("verdict-folded", "m.yaml", &numbered(open), &["--until", "40s"]);
-    assert_eq!((exit, text.matches("needs storage").count()), (UNTOLD, 1), "{text}");
+    let [_, (_, _, failing), (_, _, inconclusive)] = manifests();
+    let (exit, text) =
+        run("verdict-folded", "m.yaml", &numbered(inconclusive), &["--until", "40s"]);
+    assert_eq!((exit, text.matches("needs storage").count()), (INCONCLUSIVE, 1), "{text}");
     assert!(text.contains("and 27 more"), "{text}");
     let failing = numbered(failing);
     let (_, text) = run("verdict-folded", "m.yaml", &failing, &["--until", "40s"]);
     assert!(text.contains("and 18 more") && !text.contains("pod/p29 ready"), "{text}");
-    let place = with("verdict-folded", "m.yaml", &failing);
-    let all = out(&prova(&["run", "m.yaml", "--until", "40s", "-v", "--lang", "en"], &place));
+    let dir = dir_with_file("verdict-folded", "m.yaml", &failing);
+    let all = out(&prova(&["run", "m.yaml", "--until", "40s", "-v", "--lang", "en"], &dir));
     assert!(all.contains("pod/p29 ready"), "{all}");
 }
 
@@ -190,17 +195,17 @@ fn repeats_are_folded_unless_all_are_asked_for() {
 fn objects_that_were_never_created_get_one_line_and_no_caveat() {
     let copy = |number| {
         let name = format!("name: p{number}, namespace: shop,");
-        mounts("nfs: {server: 10.0.0.9, path: /}").replace("name: p,", &name) + "---\n"
+        pod_with_volume("nfs: {server: 10.0.0.9, path: /}").replace("name: p,", &name) + "---\n"
     };
     let manifest: String = (0..3).map(copy).collect();
     let (exit, text) = run("verdict-uncreated", "m.yaml", &manifest, &["--until", "40s"]);
-    assert_eq!((exit, text.matches("the command failed").count()), (DOWN, 1), "{text}");
+    assert_eq!((exit, text.matches("the command failed").count()), (FAILED, 1), "{text}");
     assert!(text.contains("2 more like it") && !text.contains("needs storage"), "{text}");
 }
 
 #[test]
 fn a_pod_beyond_max_pods_stays_pending() {
-    // The pods of kube-system take two places on each node.
+    // The kube-system pods use two pod slots on each node.
     for (setting, expected) in
         [("max-pods=2", Failed("pod/p…3 Too many pods")), ("max-pods=20", Passed)]
     {
@@ -222,21 +227,21 @@ fn a_bound_on_availability_does_not_hold_without_a_request() {
 }
 
 #[test]
-fn a_scenario_says_that_it_assumes_its_nfs_server() {
+fn verdict_lists_the_nfs_server_assumption() {
     let text = scenario("", r#"eventually(that: ready("pod/p"))"#);
-    let with_nfs = text.replace(&pod("", ""), &mounts("nfs: {server: 10.0.0.9, path: /}"));
+    let with_nfs = text.replace(&pod("", ""), &pod_with_volume("nfs: {server: 10.0.0.9, path: /}"));
     for (text, is_assumed) in [(text, false), (with_nfs, true)] {
-        let (exit, said) = run("verdict-nfs", "s.ron", &text, &[]);
+        let (exit, output) = run("verdict-nfs", "s.ron", &text, &[]);
         assert_eq!(
-            (exit, said.contains("storage outside the cluster")),
-            (UP, is_assumed),
-            "{said}"
+            (exit, output.contains("storage outside the cluster")),
+            (PASSED, is_assumed),
+            "{output}"
         );
     }
 }
 
 #[test]
-fn requests_that_hang_until_the_end_leave_the_verdict_open() {
+fn requests_pending_at_the_end_are_inconclusive() {
     let service = "{apiVersion: v1, kind: Service, metadata: {name: p}, spec: {selector: {app: p}, ports: [{port: 80}]}}";
     let text = format!(
         r##"(title: "t", until: "70s", apply: [inline(r#"{}"#), inline("{service}")],
@@ -244,6 +249,6 @@ fn requests_that_hang_until_the_end_leave_the_verdict_open() {
         steps: [(at: "40s", do: hang("pod/p"))], expect: [requests(lost_at_most: 0)])"##,
         pod("", "")
     );
-    let (exit, said) = run("verdict-waiting", "s.ron", &text, &[]);
-    assert_eq!((exit, said.contains("still waiting")), (UNTOLD, true), "{said}");
+    let (exit, output) = run("verdict-waiting", "s.ron", &text, &[]);
+    assert_eq!((exit, output.contains("still waiting")), (INCONCLUSIVE, true), "{output}");
 }

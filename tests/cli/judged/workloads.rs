@@ -1,22 +1,23 @@
-//! Workloads under load and under faults, and what `explain` tells of them.
+//! Workloads under load and faults, and their `explain` output.
 
 use super::Expected::{FailedProbe, Inconclusive, Passed};
-use super::{all, judged, out, pod, prova, with};
+use super::{assert_exit_codes, dir_with_file, exit_code_mismatch, out, pod, prova};
 
-/// A Deployment of one pod that asks for a tenth of a processor.
+/// A one-replica Deployment that requests 100m CPU.
 const WEB: &str = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 1, selector: \
     {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: \
     \"shop/web:1\", resources: {requests: {cpu: 100m}}}, {name: logs, image: \"shop/logs:1\"}]}}}}";
 
-/// Plays a scenario of these manifests and further fields, and wants all its expectations to hold.
-fn holds(name: &str, manifests: &[&str], fields: &str) {
+/// Runs a scenario with these manifests and fields, and asserts that it passes.
+fn assert_passes(name: &str, manifests: &[&str], fields: &str) {
     let manifests = manifests.join("\n---\n");
     let text = format!("(title: \"t\", apply: [inline(r#\"{manifests}\"#)], {fields})");
-    let output = prova(&["run", "s.ron", "--lang", "en", "--plain"], &with(name, "s.ron", &text));
+    let output =
+        prova(&["run", "s.ron", "--lang", "en", "--plain"], &dir_with_file(name, "s.ron", &text));
     assert!(output.status.success(), "{text}\n{}\n{}", out(&output), super::super::err(&output));
 }
 
-fn scaler(metric: &str) -> String {
+fn hpa(metric: &str) -> String {
     format!(
         "{{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {{name: web}}, spec: {{scaleTargetRef: \
          {{apiVersion: apps/v1, kind: Deployment, name: web}}, maxReplicas: 8, metrics: [{metric}], behavior: \
@@ -27,12 +28,12 @@ fn scaler(metric: &str) -> String {
 #[test]
 fn an_autoscaler_follows_a_metric_of_pods_or_of_an_object() {
     let object = |target: &str| {
-        let of = "describedObject: {apiVersion: v1, kind: Service, name: web}";
-        format!("{{type: Object, object: {{metric: {{name: m}}, {of}, target: {target}}}}}")
+        let described = "describedObject: {apiVersion: v1, kind: Service, name: web}";
+        format!("{{type: Object, object: {{metric: {{name: m}}, {described}, target: {target}}}}}")
     };
     let average = "{type: AverageValue, averageValue: 10}";
     let pods = format!("{{type: Pods, pods: {{metric: {{name: m}}, target: {average}}}}}");
-    // A whole value does not fall with more pods, so that their number doubles up to the most.
+    // A `Value` metric does not fall as pods are added, so the replicas double up to `maxReplicas`.
     let rows = [(pods, 4, 2), (object(average), 4, 2), (object("{type: Value, value: 20}"), 8, 8)];
     for (metric, high, low) in rows {
         let fields = format!(
@@ -42,35 +43,43 @@ fn an_autoscaler_follows_a_metric_of_pods_or_of_an_object() {
                 always(that: pods(of: "deployment/web", exactly: {low}), from: "200s"),
             ]"#
         );
-        holds("served-metrics", &[WEB, &scaler(&metric)], &fields);
+        assert_passes("served-metrics", &[WEB, &hpa(&metric)], &fields);
     }
 }
 
 #[test]
-fn an_autoscaler_follows_the_processor_of_one_container() {
+fn autoscaler_scales_on_container_cpu() {
     let service = "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}";
-    let of = |container: &str| {
+    let hpa_for = |container: &str| {
         let target = "target: {type: Utilization, averageUtilization: 50}";
-        scaler(&format!(
+        hpa(&format!(
             "{{type: ContainerResource, containerResource: {{name: cpu, container: {container}, {target}}}}}"
         ))
     };
     let load =
         r#"until: "4m", traffic: [(name: "c", service: "web", rate: constant(100), start: "20s")]"#;
     let grows = r#"eventually(that: pods(of: "deployment/web", at_least: 2))"#;
-    holds("container-metric", &[WEB, service, &of("web")], &format!("{load}, expect: [{grows}]"));
-    // The other container asks for nothing, so that there is no part of its request to go by.
+    assert_passes(
+        "container-metric",
+        &[WEB, service, &hpa_for("web")],
+        &format!("{load}, expect: [{grows}]"),
+    );
+    // The other container has no CPU request, so its utilization is undefined.
     let stays = r#"always(that: pods(of: "deployment/web", at_most: 1)),
         eventually(that: event(reason: "FailedGetContainerResourceMetric", contains: "missing request for cpu"))"#;
-    holds("container-metric", &[WEB, service, &of("logs")], &format!("{load}, expect: [{stays}]"));
+    assert_passes(
+        "container-metric",
+        &[WEB, service, &hpa_for("logs")],
+        &format!("{load}, expect: [{stays}]"),
+    );
 }
 
 #[test]
-fn an_even_etcd_bears_no_more_losses_than_with_one_member_less() {
-    for (members, borne) in [(4, 1), (6, 2)] {
+fn even_etcd_member_count_adds_no_fault_tolerance() {
+    for (members, tolerated) in [(4, 1), (6, 2)] {
         let crash = |at: &str, member: u32| format!(r#"(at: "{at}", do: crash(etcd({member}))),"#);
-        let first: String = (1..=borne).map(|member| crash("20s", member)).collect();
-        let last = crash("3m", borne + 1);
+        let first: String = (1..=tolerated).map(|member| crash("20s", member)).collect();
+        let last = crash("3m", tolerated + 1);
         let fields = format!(
             r#"until: "6m", cluster: (etcd: {members}),
             steps: [{first} (at: "2m", do: scale("deployment/web", 2)), {last} (at: "5m", do: scale("deployment/web", 3))],
@@ -79,16 +88,16 @@ fn an_even_etcd_bears_no_more_losses_than_with_one_member_less() {
                 always(that: pods(of: "deployment/web", at_most: 2)),
             ]"#
         );
-        holds("even-etcd", &[WEB], &fields);
+        assert_passes("even-etcd", &[WEB], &fields);
     }
 }
 
 #[test]
-fn the_work_of_a_job_on_a_dead_machine_is_done_elsewhere() {
+fn job_pod_on_a_failed_node_is_replaced() {
     let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {completions: 2, parallelism: 2, template: \
         {spec: {restartPolicy: Never, containers: [{name: c, image: busybox, command: [sleep, \"60\"], resources: \
         {requests: {cpu: 100m}}}]}}}}";
-    // It is complete only when the lost pod has ended, too.
+    // The Job completes only after the lost pod has also terminated.
     let fields = r#"until: "12m", cluster: (nodes: [(name: "n", count: 2)]), steps: [(at: "30s", do: crash(node("n1"))),
         (at: "9m", do: recover(node("n1")))],
         expect: [
@@ -96,13 +105,13 @@ fn the_work_of_a_job_on_a_dead_machine_is_done_elsewhere() {
             eventually(that: condition(of: "job/j", kind: "SuccessCriteriaMet", is: True), from: "6m", within: "2m"),
             eventually(that: condition(of: "job/j", kind: "Complete", is: True)),
         ]"#;
-    holds("job-dead-machine", &[job], fields);
+    assert_passes("job-dead-machine", &[job], fields);
 }
 
 #[test]
-fn a_pod_that_needs_a_young_feature_goes_to_a_node_that_declares_it() {
+fn pod_is_scheduled_only_on_nodes_that_declare_its_features() {
     let rules = "restartPolicy: Never, restartPolicyRules: [{action: RestartAllContainers, exitCodes: {operator: In, values: [88]}}]";
-    let (young, plain) = (pod("restartPolicy: Never,", rules), pod("", ""));
+    let (with_feature, plain) = (pod("restartPolicy: Never,", rules), pod("", ""));
     let fields = |expect: &str| {
         format!(
             r#"until: "1m", cluster: (settings: {{"kubelet.NodeDeclaredFeatures": false}}), expect: [{expect}]"#
@@ -111,36 +120,43 @@ fn a_pod_that_needs_a_young_feature_goes_to_a_node_that_declares_it() {
     let waits = r#"eventually(that: event(reason: "FailedScheduling", contains: "didn't match Pod's required features")),
         always(that: pods(of: "pod/p", ready: true, exactly: 0))"#;
     let runs = r#"eventually(that: pods(of: "pod/p", ready: true, exactly: 1))"#;
-    holds("declared-features", &[&young], &fields(waits));
-    holds("declared-features", &[&plain], &fields(runs));
-    holds("declared-features", &[&young], &format!(r#"until: "1m", expect: [{runs}]"#));
+    assert_passes("declared-features", &[&with_feature], &fields(waits));
+    assert_passes("declared-features", &[&plain], &fields(runs));
+    assert_passes(
+        "declared-features",
+        &[&with_feature],
+        &format!(r#"until: "1m", expect: [{runs}]"#),
+    );
 }
 
 #[test]
-fn a_driver_that_has_published_no_room_has_none() {
-    let driver = |heeds: bool| {
+fn csi_driver_without_published_capacity_blocks_scheduling() {
+    let driver = |tracks_capacity: bool| {
         format!(
-            "{{apiVersion: storage.k8s.io/v1, kind: CSIDriver, metadata: {{name: d.example.com}}, spec: {{storageCapacity: {heeds}}}}}"
+            "{{apiVersion: storage.k8s.io/v1, kind: CSIDriver, metadata: {{name: d.example.com}}, spec: {{storageCapacity: {tracks_capacity}}}}}"
         )
     };
     let class = "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: s}, provisioner: d.example.com, \
         volumeBindingMode: WaitForFirstConsumer}";
     let claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: c}, spec: {storageClassName: s, \
         accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
-    let user = super::mounts("persistentVolumeClaim: {claimName: c}");
+    let user = super::pod_with_volume("persistentVolumeClaim: {claimName: c}");
     let waits = r#"until: "1m", expect: [always(that: pods(of: "pod/p", ready: true, exactly: 0)),
         eventually(that: event(reason: "FailedScheduling", contains: "did not have enough free storage"))]"#;
     let runs =
         r#"until: "1m", expect: [eventually(that: pods(of: "pod/p", ready: true, exactly: 1))]"#;
-    holds("no-room", &[&driver(true), class, claim, &user], waits);
-    holds("no-room", &[&driver(false), class, claim, &user], runs);
-    // A real driver would publish its room, and whether one is installed the manifests do not say.
+    assert_passes("no-room", &[&driver(true), class, claim, &user], waits);
+    assert_passes("no-room", &[&driver(false), class, claim, &user], runs);
+    // A real driver would publish its capacity, but the manifests do not show whether one is installed.
     let alone = [&driver(true), class, claim, &user].join("\n---\n");
-    assert_eq!(judged("no-room", "m.yaml", &alone, Inconclusive("CSIStorageCapacity")), None);
+    assert_eq!(
+        exit_code_mismatch("no-room", "m.yaml", &alone, Inconclusive("CSIStorageCapacity")),
+        None
+    );
 }
 
 #[test]
-fn an_image_of_another_registry_may_only_be_called_like_an_official_one() {
+fn same_named_image_in_another_registry_may_differ_from_the_official_one() {
     let serves = |image: &str, port: u16, more: &str| {
         let probe = format!("readinessProbe: {{httpGet: {{path: /healthz, port: {port}}}}}");
         let fields = format!("ports: [{{containerPort: {port}}}], {probe}, {more}");
@@ -161,13 +177,13 @@ fn an_image_of_another_registry_may_only_be_called_like_an_official_one() {
         (Inconclusive("runAsNonRoot"), serves("registry.shop.io/nginx:1.27", 8080, strict)),
         (Passed, serves("registry.shop.io/web/nginx:1.27", 8080, "")),
     ];
-    all("judged-namesakes", &rows);
+    assert_exit_codes("judged-namesakes", &rows);
 }
 
 #[test]
 fn a_script_that_looks_up_a_service_for_each_replica_needs_them_all() {
     let script = r#"own() { getent hosts db-${1}; }\nIP=$(own ${HOSTNAME##*-} | awk '{ print $1 }')\n[ -n \"$IP\" ] || exit 1"#;
-    let of = |services: u32| {
+    let manifests = |services: u32| {
         let service = |number| {
             format!(
                 "---\n{{apiVersion: v1, kind: Service, metadata: {{name: db-{number}}}, spec: {{selector: {{app: db}}, ports: [{{port: 80}}]}}}}\n"
@@ -182,14 +198,17 @@ fn a_script_that_looks_up_a_service_for_each_replica_needs_them_all() {
              containers: [{{name: c, image: \"shop/db:1\"}}]}}}}}}}}\n{services}"
         )
     };
-    all("judged-lookups", &[(Passed, of(2)), (Inconclusive("command (/s/init.sh)"), of(1))]);
+    assert_exit_codes(
+        "judged-lookups",
+        &[(Passed, manifests(2)), (Inconclusive("command (/s/init.sh)"), manifests(1))],
+    );
 }
 
 #[test]
-fn explain_tells_how_a_workload_stands_and_what_led_there() {
+fn explain_shows_workload_status_and_causes() {
     let fallback = pod("", "terminationMessagePolicy: FallbackToLogsOnError")
         .replace("nginx", "\"postgres:16\"");
-    let place = with("explained-workloads", "m.yaml", &fallback);
+    let dir = dir_with_file("explained-workloads", "m.yaml", &fallback);
     let rows: [(&[&str], &[&str]); 6] = [
         (&["job", "job/gonder"], &["Status Failed", "BackoffLimitExceeded"]),
         (&["cron-job", "cronjob/ozet", "--at", "30m"], &["Active 1"]),
@@ -201,12 +220,12 @@ fn explain_tells_how_a_workload_stands_and_what_led_there() {
         (&["preemption", "deployment/report"], &["no node for pod/payment"]),
         (&["m.yaml", "pod/p"], &["superuser password is not specified"]),
     ];
-    for (words, parts) in rows {
-        let told =
-            out(&prova(&[&["explain"], words, &["--lang", "en", "--plain"]].concat(), &place));
-        let told = told.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(parts.iter().all(|part| told.contains(part)), "{parts:?}\n{told}");
+    for (args, parts) in rows {
+        let output =
+            out(&prova(&[&["explain"], args, &["--lang", "en", "--plain"]].concat(), &dir));
+        let output = output.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(parts.iter().all(|part| output.contains(part)), "{parts:?}\n{output}");
     }
-    let checked = prova(&["check", "m.yaml", "--lang", "en"], &place);
+    let checked = prova(&["check", "m.yaml", "--lang", "en"], &dir);
     assert!(!(out(&checked) + &super::super::err(&checked)).contains("P0210"));
 }

@@ -29,7 +29,8 @@ fn resolves(page: &str, target: &str) -> bool {
     let (file, anchor) = target.split_once('#').unwrap_or((target, ""));
     let page = root().join(page);
     let file = if file.is_empty() { page } else { page.parent().unwrap().join(Path::new(file)) };
-    file.exists() && (anchor.is_empty() || anchors(&read(file)).iter().any(|own| own == anchor))
+    file.exists()
+        && (anchor.is_empty() || anchors(&read(file)).iter().any(|candidate| candidate == anchor))
 }
 
 #[test]

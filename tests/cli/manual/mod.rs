@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::{code, err, out, prova, with};
+use crate::{code, dir_with_file, err, out, prova};
 
 mod links;
 mod reference;
@@ -40,14 +40,14 @@ fn pages() -> Vec<String> {
 }
 
 /// The contents of the code blocks whose opening fence has exactly this info string.
-fn blocks<'t>(page: &'t str, info: &str) -> Vec<&'t str> {
+fn code_blocks<'t>(page: &'t str, info: &str) -> Vec<&'t str> {
     let fenced = page.split("```").skip(1).step_by(2);
     fenced.filter_map(|block| block.strip_prefix(info)?.strip_prefix('\n')).collect()
 }
 
 /// Whether `text` has `word` as a whole word; `-` and `_` count as letters.
 fn has_word(text: &str, word: &str) -> bool {
-    text.split(|c: char| !c.is_alphanumeric() && c != '-' && c != '_').any(|own| own == word)
+    text.split(|c: char| !c.is_alphanumeric() && c != '-' && c != '_').any(|token| token == word)
 }
 
 #[test]
@@ -70,17 +70,17 @@ fn ci_runs_the_test_command_of_the_readmes() {
     }
 }
 
-/// A `ron` block is checked and played; a `ron check-only` block is only checked.
+/// A `ron` block is checked and run; a `ron check-only` block is only checked.
 #[test]
 fn the_example_scenarios_pass_without_a_warning() {
     let page = read("book/manual/scenarios.md");
     for (info, verbs) in [("ron", &["check", "run"][..]), ("ron check-only", &["check"][..])] {
-        let examples = blocks(&page, info);
+        let examples = code_blocks(&page, info);
         assert!(!examples.is_empty(), "no `{info}` block");
         for example in examples {
-            let place = with("manual", "example.ron", example);
+            let dir = dir_with_file("manual", "example.ron", example);
             for &verb in verbs {
-                let output = prova(&[verb, "example.ron", "--lang", "en"], &place);
+                let output = prova(&[verb, "example.ron", "--lang", "en"], &dir);
                 let printed = format!("{}{}", err(&output), out(&output));
                 assert_eq!(code(&output), 0, "{verb}:\n{example}\n{printed}");
                 assert!(!printed.contains("warning["), "{verb}:\n{example}\n{printed}");
@@ -92,8 +92,7 @@ fn the_example_scenarios_pass_without_a_warning() {
 #[test]
 fn the_command_line_page_names_every_command_and_option() {
     let page = read("book/manual/command-line.md");
-    let help =
-        |words: &[&str]| out(&prova(&[words, &["--lang", "en", "--help"]].concat(), &root()));
+    let help = |args: &[&str]| out(&prova(&[args, &["--lang", "en", "--help"]].concat(), &root()));
     let overview = help(&[]);
     let listed = overview.lines().skip_while(|line| *line != "Commands:").skip(1);
     let verbs: Vec<&str> = listed
@@ -139,6 +138,6 @@ fn the_test_double_page_lists_its_example_files() {
     ] {
         let texts: Vec<String> =
             files.iter().map(|file| read(format!("book/manual/test-double/{file}"))).collect();
-        assert_eq!(blocks(&page, info), texts, "the `{info}` blocks are not {files:?}");
+        assert_eq!(code_blocks(&page, info), texts, "the `{info}` blocks are not {files:?}");
     }
 }

@@ -1,4 +1,4 @@
-//! The scenario reference against the types that scenarios are read into.
+//! Checks the scenario reference against the scenario types.
 //!
 //! Serde hands a deserializer the field and variant names of each type, so a deserializer that only
 //! follows one path and notes the names at its end can walk the whole language.
@@ -12,24 +12,25 @@ use serde::de::{DeserializeOwned, Deserializer, Error as _, IntoDeserializer, Vi
 
 use super::read;
 
-type Names = &'static [&'static str];
+type MemberNames = &'static [&'static str];
 
 #[derive(Clone, Copy)]
-enum Shape {
-    Struct(Names),
-    Enum(Names),
+enum TypeShape {
+    Struct(MemberNames),
+    Enum(MemberNames),
 }
 
 /// Follows `path` through fields and variants, and stores the shape at its end.
 #[derive(Clone, Copy)]
 struct Probe<'p> {
     path: &'p [&'static str],
-    found: &'p Cell<Option<Shape>>,
+    found: &'p Cell<Option<TypeShape>>,
 }
 
 impl<'p> Probe<'p> {
-    /// The next name of the path with the probe for its value; an error that ends the walk at the end.
-    fn descend(self, shape: Shape) -> Result<(&'static str, Probe<'p>), Error> {
+    /// Returns the next name in the path and a probe for its value. At the end of the path, returns an error
+    /// to stop deserialization.
+    fn descend(self, shape: TypeShape) -> Result<(&'static str, Probe<'p>), Error> {
         let Some((&name, path)) = self.path.split_first() else {
             self.found.set(Some(shape));
             return Err(Error::custom("arrived"));
@@ -76,19 +77,19 @@ impl<'de> Deserializer<'de> for Probe<'_> {
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         _: &'static str,
-        fields: Names,
+        fields: MemberNames,
         visitor: V,
     ) -> Result<V::Value, Error> {
-        visitor.visit_map(MapDeserializer::new(once(self.descend(Shape::Struct(fields))?)))
+        visitor.visit_map(MapDeserializer::new(once(self.descend(TypeShape::Struct(fields))?)))
     }
 
     fn deserialize_enum<V: Visitor<'de>>(
         self,
         _: &'static str,
-        variants: Names,
+        variants: MemberNames,
         visitor: V,
     ) -> Result<V::Value, Error> {
-        let variant = MapDeserializer::new(once(self.descend(Shape::Enum(variants))?));
+        let variant = MapDeserializer::new(once(self.descend(TypeShape::Enum(variants))?));
         visitor.visit_enum(MapAccessDeserializer::new(variant))
     }
 
@@ -98,29 +99,29 @@ impl<'de> Deserializer<'de> for Probe<'_> {
     }
 }
 
-/// What the page must say for one part of the language.
+/// A language element that the page must document.
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Entry {
+enum ReferenceEntry {
     /// A variant, as `` `word` `` or `` `word(…)` ``.
     Word(&'static str),
     /// A variant's arguments in their order, which matters when they are given without names.
-    Call(&'static str, Names),
+    Call(&'static str, MemberNames),
     /// A struct: a row for each field under one heading, or `(a, b)`.
-    Record(Names),
+    Record(MemberNames),
 }
 
-impl Entry {
-    fn is_on(self, page: &str) -> bool {
+impl ReferenceEntry {
+    fn is_documented_in(self, page: &str) -> bool {
         match self {
-            Entry::Word(word) => {
+            ReferenceEntry::Word(word) => {
                 ["`", "("].iter().any(|end| page.contains(&format!("`{word}{end}")))
             }
-            Entry::Call(word, fields) => {
+            ReferenceEntry::Call(word, fields) => {
                 let fields = fields.join(", ");
                 page.contains(&format!("`{word}({fields})`"))
                     || page.contains(&format!("`{word}([({fields}), …])`"))
             }
-            Entry::Record(fields) => {
+            ReferenceEntry::Record(fields) => {
                 let has_rows = |section: &str| {
                     fields.iter().all(|field| section.contains(&format!("\n| `{field}` |")))
                 };
@@ -131,28 +132,32 @@ impl Entry {
     }
 }
 
-/// Adds the entries for what lies below `path` in `T`; `word` is the variant that `path` ends with.
+/// Adds the entries below `path` in `T`; `word` is the variant that `path` ends with.
 fn walk<T: DeserializeOwned>(
     path: &[&'static str],
     word: Option<&'static str>,
-    entries: &mut Vec<Entry>,
+    entries: &mut Vec<ReferenceEntry>,
 ) {
     let found = Cell::new(None);
     // The value is never complete; only `found` matters.
     let _ = T::deserialize(Probe { path, found: &found });
     match found.get() {
         None => {}
-        Some(Shape::Struct(fields)) => {
-            entries.push(word.map_or(Entry::Record(fields), |word| Entry::Call(word, fields)));
+        Some(TypeShape::Struct(fields)) => {
+            entries.push(
+                word.map_or(ReferenceEntry::Record(fields), |word| {
+                    ReferenceEntry::Call(word, fields)
+                }),
+            );
             for &field in fields {
                 walk::<T>(&[path, &[field]].concat(), None, entries);
             }
         }
-        // Predicates nest without end, so a variant that is on the path already is not entered again.
-        Some(Shape::Enum(variants)) if word.is_some_and(|word| variants.contains(&word)) => {}
-        Some(Shape::Enum(variants)) => {
+        // Predicates are recursive, so a variant that is already on the path is skipped.
+        Some(TypeShape::Enum(variants)) if word.is_some_and(|word| variants.contains(&word)) => {}
+        Some(TypeShape::Enum(variants)) => {
             for &variant in variants {
-                entries.push(Entry::Word(variant));
+                entries.push(ReferenceEntry::Word(variant));
                 walk::<T>(&[path, &[variant]].concat(), Some(variant), entries);
             }
         }
@@ -160,16 +165,16 @@ fn walk<T: DeserializeOwned>(
 }
 
 /// The entries that a page lacks. A `?` after a name marks it as optional and is ignored.
-fn missing(page: &str) -> Vec<Entry> {
+fn missing_entries(page: &str) -> Vec<ReferenceEntry> {
     let mut entries = Vec::new();
     walk::<Scenario>(&[], None, &mut entries);
     // A manifest may be a bare string, which hides its other forms from the walk.
     walk::<Many>(&[], Some("many"), &mut entries);
-    entries.extend(["file", "inline"].map(Entry::Word));
+    entries.extend(["file", "inline"].map(ReferenceEntry::Word));
     let page = page.replace('?', "");
     let mut missing = Vec::new();
     for entry in entries {
-        if !missing.contains(&entry) && !entry.is_on(&page) {
+        if !missing.contains(&entry) && !entry.is_documented_in(&page) {
             missing.push(entry);
         }
     }
@@ -178,14 +183,14 @@ fn missing(page: &str) -> Vec<Entry> {
 
 #[test]
 fn the_scenario_reference_has_every_name_of_the_language() {
-    assert_eq!(missing(&read("book/manual/scenarios.md")), []);
+    assert_eq!(missing_entries(&read("book/manual/scenarios.md")), []);
 }
 
 #[test]
 fn a_name_that_the_reference_lacks_is_noticed() {
     let page = read("book/manual/scenarios.md");
     for name in ["one_way", "ignores_sigterm", "host_of", "without", "secretbox", "boot", "rps"] {
-        assert_ne!(missing(&page.replace(name, "")), [], "{name}");
+        assert_ne!(missing_entries(&page.replace(name, "")), [], "{name}");
     }
 }
 
@@ -195,17 +200,17 @@ fn the_catalogue_page_has_every_field_and_keyword_of_an_entry() {
     let page = read("book/manual/catalog.md").replace('?', "");
     let found = Cell::new(None);
     let _ = <Program as serde::Deserialize>::deserialize(Probe { path: &[], found: &found });
-    let Some(Shape::Struct(fields)) = found.get() else { panic!("an entry is a struct") };
+    let Some(TypeShape::Struct(fields)) = found.get() else { panic!("an entry is a struct") };
     let mut entries = Vec::new();
     for &field in fields {
         assert!(page.contains(&format!("\n| `{field}` |")), "{field}");
-        // A variant is an entry again.
+        // `variants` is recursive.
         if field != "variants" {
             walk::<Program>(&[field], None, &mut entries);
         }
     }
-    assert!(entries.contains(&Entry::Word("pflag")));
-    entries.retain(|entry| !entry.is_on(&page));
+    assert!(entries.contains(&ReferenceEntry::Word("pflag")));
+    entries.retain(|entry| !entry.is_documented_in(&page));
     assert_eq!(entries, []);
     let example = page.split_once("```text\n").and_then(|(_, rest)| rest.split_once("```"));
     assert!(prova::programs::CatalogEntry::parse(example.unwrap().0).is_ok());

@@ -1,9 +1,9 @@
-//! Outputs, screens and pictures on the pages are what their commands print.
+//! Checks that the outputs, screens and pictures in the docs match the real command output.
 //!
 //! A line ``` `prova …`: ``` introduces a `screen` block (the whole output) or a `shortened` block (the
 //! output of `run` with two cuts). A comment `<!-- prova … -->` introduces the image on the next line.
 
-use super::{blocks, pages, read, root};
+use super::{code_blocks, pages, read, root};
 use crate::{code, err, out, prova};
 
 fn is_blessing() -> bool {
@@ -11,33 +11,36 @@ fn is_blessing() -> bool {
 }
 
 /// The output of a command line; double quotes keep words together.
-fn printed(command: &str) -> String {
-    let words = command.split('"').enumerate().flat_map(|(place, part)| match place % 2 {
+fn command_output(command: &str) -> String {
+    let args = command.split('"').enumerate().flat_map(|(index, part)| match index % 2 {
         0 => part.split_whitespace().collect(),
         _ => vec![part],
     });
-    let output = prova(&words.collect::<Vec<&str>>(), &root());
+    let output = prova(&args.collect::<Vec<&str>>(), &root());
     assert_eq!(code(&output), 0, "prova {command}: {}", err(&output));
     out(&output)
 }
 
 #[test]
 fn manual_samples_are_real_output() {
-    for (info, least) in [("screen", 3), ("shortened", 1)] {
+    for (info, min) in [("screen", 3), ("shortened", 1)] {
         let mut count = 0;
         for name in pages() {
             let page = read(&name);
             let fence = format!("```{info}\n");
             let mut regenerated = String::new();
             let mut rest = page.as_str();
-            for shown in blocks(&page, info) {
-                let (before, after) = rest.split_once(&format!("{fence}{shown}")).unwrap();
+            for documented in code_blocks(&page, info) {
+                let (before, after) = rest.split_once(&format!("{fence}{documented}")).unwrap();
                 let line = before.trim_end().lines().last().unwrap_or_default();
-                let command = line.strip_prefix("`prova ").and_then(|own| own.strip_suffix("`:"));
+                let command = line.strip_prefix("`prova ").and_then(|rest| rest.strip_suffix("`:"));
                 let command = command.unwrap_or_else(|| panic!("{name}: `{line}` is no command"));
-                let real = printed(command);
+                let real = command_output(command);
                 let real = if info == "shortened" { shortened(&real) } else { real };
-                assert!(is_blessing() || shown == real, "{name}: `prova {command}` prints\n{real}");
+                assert!(
+                    is_blessing() || documented == real,
+                    "{name}: `prova {command}` prints\n{real}"
+                );
                 regenerated.extend([before, fence.as_str(), real.as_str()]);
                 rest = after;
                 count += 1;
@@ -47,12 +50,12 @@ fn manual_samples_are_real_output() {
                 std::fs::write(root().join(&name), regenerated).unwrap();
             }
         }
-        assert!(count >= least, "only {count} `{info}` blocks were found");
+        assert!(count >= min, "only {count} `{info}` blocks were found");
     }
 }
 
 #[test]
-fn manual_samples_include_real_pictures_with_both_edges() {
+fn manual_samples_include_current_unclipped_pictures() {
     let mut checked = Vec::new();
     for name in pages() {
         let page = read(&name);
@@ -63,12 +66,12 @@ fn manual_samples_include_real_pictures_with_both_edges() {
         });
         for (command, link) in pictures {
             let file = root().join(&name).parent().unwrap().join(link);
-            let drawn = printed(command);
+            let svg = command_output(command);
             if is_blessing() {
-                std::fs::write(&file, &drawn).unwrap();
+                std::fs::write(&file, &svg).unwrap();
             }
-            assert!(read(&file) == drawn, "{link} is not what `prova {command}` draws");
-            assert_eq!(beyond(&drawn), None, "{link}: its right edge is cut off");
+            assert!(read(&file) == svg, "{link} is not what `prova {command}` draws");
+            assert_eq!(find_overflow(&svg), None, "{link}: its right edge is cut off");
             checked.push(file.file_name().unwrap().to_owned());
         }
     }
@@ -78,16 +81,16 @@ fn manual_samples_include_real_pictures_with_both_edges() {
     }
 }
 
-/// What a picture draws beyond its right edge.
-fn beyond(svg: &str) -> Option<&str> {
+/// The first SVG element that extends past the right edge.
+fn find_overflow(svg: &str) -> Option<&str> {
     let number = |line: &str, name: &str| -> Option<usize> {
         let (_, rest) = line.split_once(&format!(" {name}=\""))?;
         rest.split('"').next()?.parse().ok()
     };
-    let wide = svg.lines().find_map(|line| number(line, "width")).unwrap();
+    let width = svg.lines().find_map(|line| number(line, "width")).unwrap();
     svg.lines().find(|line| {
-        let long = number(line, "textLength").or_else(|| number(line, "width"));
-        number(line, "x").zip(long).is_some_and(|(x, long)| x + long > wide)
+        let length = number(line, "textLength").or_else(|| number(line, "width"));
+        number(line, "x").zip(length).is_some_and(|(x, length)| x + length > width)
     })
 }
 

@@ -1,14 +1,17 @@
-//! Recordings, new scenarios and standard output, where writing is wrong or fails.
+//! Invalid destinations and write failures for recordings, new scenarios and stdout.
 
-use super::{MANIFEST, ends, err, has, names, out, place, put, read, start, until};
+use super::{
+    MANIFEST, assert_exit_code, err, file_contains, file_names, out, read, start, test_dir,
+    wait_until, write_file,
+};
 
 #[test]
-fn a_recording_replaces_no_other_kind_of_file_by_any_name() {
-    let here = place("other-kinds");
-    put(&here, "report.json", r#"{"schema":"prova.report/1"}"#);
-    put(&here, "later.jsonl", r#"{"prova":"recording","v":99}"#);
-    ends(0, "ln -s web.yaml soft && ln web.yaml hard", &here);
-    for (name, why) in [
+fn recording_never_overwrites_other_file_types() {
+    let dir = test_dir("other-kinds");
+    write_file(&dir, "report.json", r#"{"schema":"prova.report/1"}"#);
+    write_file(&dir, "later.jsonl", r#"{"prova":"recording","v":99}"#);
+    assert_exit_code(0, "ln -s web.yaml soft && ln web.yaml hard", &dir);
+    for (name, reason) in [
         ("green.ron", "an input of this run"),
         ("./green.ron", "an input of this run"),
         ("web.yaml", "not a Prova recording"),
@@ -17,43 +20,53 @@ fn a_recording_replaces_no_other_kind_of_file_by_any_name() {
         ("report.json", "not a Prova recording"),
         ("later.jsonl", "format version 99"),
     ] {
-        let before = read(&here, name);
+        let before = read(&dir, name);
         for option in ["--trace", "--record"] {
-            let said = err(&ends(6, &format!("prova run green.ron {option} {name}"), &here));
-            assert!(said.contains(why) && said.contains(option), "{said}");
-            assert_eq!(read(&here, name), before);
+            let stderr =
+                err(&assert_exit_code(6, &format!("prova run green.ron {option} {name}"), &dir));
+            assert!(stderr.contains(reason) && stderr.contains(option), "{stderr}");
+            assert_eq!(read(&dir, name), before);
         }
     }
-    ends(6, "prova run green.ron --trace t --record web.yaml", &here);
-    assert!(!here.join("t").exists());
+    assert_exit_code(6, "prova run green.ron --trace t --record web.yaml", &dir);
+    assert!(!dir.join("t").exists());
 }
 
 #[test]
 fn a_recording_replaces_a_recording_or_an_empty_file_and_keeps_links_and_permissions() {
-    let here = place("own-kind");
-    ends(0, "touch t && chmod 600 t && ln -s t link && prova run -q green.ron --trace t", &here);
-    ends(0, "prova run -q green.ron --seed 7 --record link && prova replay t", &here);
-    assert!(has(&here, "t", r#""seed":7"#) && here.join("link").is_symlink());
-    assert_eq!(out(&ends(0, "stat -c %a t", &here)), "600\n");
+    let dir = test_dir("own-kind");
+    assert_exit_code(
+        0,
+        "touch t && chmod 600 t && ln -s t link && prova run -q green.ron --trace t",
+        &dir,
+    );
+    assert_exit_code(0, "prova run -q green.ron --seed 7 --record link && prova replay t", &dir);
+    assert!(file_contains(&dir, "t", r#""seed":7"#) && dir.join("link").is_symlink());
+    assert_eq!(out(&assert_exit_code(0, "stat -c %a t", &dir)), "600\n");
 }
 
 #[test]
-fn two_recordings_do_not_share_a_place() {
-    let here = place("same-place");
-    ends(0, "ln -s t link", &here);
+fn trace_and_recording_cannot_share_a_path() {
+    let dir = test_dir("same-place");
+    assert_exit_code(0, "ln -s t link", &dir);
     for (trace, record) in [("t", "t"), ("t", "./t"), ("link", "t"), ("-", "/dev/stdout")] {
-        ends(2, &format!("prova run green.ron --trace {trace} --record {record}"), &here);
+        assert_exit_code(
+            2,
+            &format!("prova run green.ron --trace {trace} --record {record}"),
+            &dir,
+        );
     }
-    assert!(!here.join("t").exists());
-    let said = ends(0, "prova run green.ron --trace /dev/null --record /dev/null", &here);
-    assert!(out(&said).contains("1/1"), "{}", out(&said));
+    assert!(!dir.join("t").exists());
+    let output =
+        assert_exit_code(0, "prova run green.ron --trace /dev/null --record /dev/null", &dir);
+    assert!(out(&output).contains("1/1"), "{}", out(&output));
 }
 
 #[test]
-fn a_recording_has_a_stream_to_itself() {
-    let here = place("streams");
-    ends(0, "prova run green.ron --trace whole && mkfifo fifo", &here);
-    for way in [
+fn streamed_recording_is_not_mixed_with_other_output() {
+    let dir = test_dir("streams");
+    assert_exit_code(0, "prova run green.ron --trace whole && mkfifo fifo", &dir);
+    for redirect in [
         "--trace - >t",
         "--json --trace - >t",
         "--trace /dev/stdout | cat >t",
@@ -61,49 +74,55 @@ fn a_recording_has_a_stream_to_itself() {
         "--trace /dev/fd/3 3>t",
         "--trace fifo & cat fifo >t; wait $!",
     ] {
-        ends(0, &format!("prova run green.ron {way}"), &here);
-        assert!(read(&here, "t") == read(&here, "whole"), "{way}");
+        assert_exit_code(0, &format!("prova run green.ron {redirect}"), &dir);
+        assert!(read(&dir, "t") == read(&dir, "whole"), "{redirect}");
     }
-    assert!(err(&ends(1, "prova run red.ron --record -", &here)).contains("dokuz kopya"));
+    assert!(
+        err(&assert_exit_code(1, "prova run red.ron --record -", &dir)).contains("dokuz kopya")
+    );
 }
 
 #[test]
-fn a_write_without_room_leaves_everything_as_it_was() {
-    let here = place("no-room");
-    ends(0, "prova run -q green.ron --record t", &here);
-    put(&here, "course/scenarios/big.ron", r#"(title: "big", apply: ["manifests/big.yaml"])"#);
+fn failed_write_leaves_files_unchanged() {
+    let dir = test_dir("no-room");
+    assert_exit_code(0, "prova run -q green.ron --record t", &dir);
+    write_file(
+        &dir,
+        "course/scenarios/big.ron",
+        r#"(title: "big", apply: ["manifests/big.yaml"])"#,
+    );
     let big = format!("{MANIFEST}{}", "# filler\n".repeat(500));
-    put(&here, "course/scenarios/manifests/big.yaml", &big);
-    let before = (names(&here), read(&here, "t"));
+    write_file(&dir, "course/scenarios/manifests/big.yaml", &big);
+    let before = (file_names(&dir), read(&dir, "t"));
     for line in [
         "prova run -q green.ron --trace t",
         "prova run -q green.ron --trace u",
         "prova new deep/down/a.ron",
         "prova new deep/a.ron --from big --course course",
     ] {
-        let said = err(&ends(6, &format!("ulimit -f 1; {line}"), &here));
-        assert!(said.contains("cannot be written"), "{said}");
-        assert_eq!((names(&here), read(&here, "t")), before, "{line}");
+        let stderr = err(&assert_exit_code(6, &format!("ulimit -f 1; {line}"), &dir));
+        assert!(stderr.contains("cannot be written"), "{stderr}");
+        assert_eq!((file_names(&dir), read(&dir, "t")), before, "{line}");
     }
 }
 
 #[test]
-fn a_killed_run_leaves_the_former_recording_and_nothing_else() {
-    let here = place("killed");
-    ends(0, "prova run -q green.ron --record t && touch said", &here);
-    let before = (names(&here), read(&here, "t"));
-    let mut run = start("exec prova run green.ron --until 20h --trace t >said", &here);
-    until(|| has(&here, "said", "web"));
+fn killed_run_keeps_the_previous_recording_and_leaves_no_files() {
+    let dir = test_dir("killed");
+    assert_exit_code(0, "prova run -q green.ron --record t && touch said", &dir);
+    let before = (file_names(&dir), read(&dir, "t"));
+    let mut run = start("exec prova run green.ron --until 20h --trace t >said", &dir);
+    wait_until(|| file_contains(&dir, "said", "web"));
     run.kill().unwrap();
     run.wait().unwrap();
-    assert!((names(&here), read(&here, "t")) == before);
+    assert!((file_names(&dir), read(&dir, "t")) == before);
 }
 
 #[test]
-fn results_that_cannot_be_written_end_with_6_and_a_sentence() {
-    let here = place("full");
-    ends(0, "prova run -q green.ron --record t", &here);
-    for words in [
+fn stdout_write_failure_exits_with_6() {
+    let dir = test_dir("full");
+    assert_exit_code(0, "prova run -q green.ron --record t", &dir);
+    for args in [
         "run green.ron",
         "run red.ron --json",
         "replay t",
@@ -120,56 +139,63 @@ fn results_that_cannot_be_written_end_with_6_and_a_sentence() {
         "--help",
         "--version",
     ] {
-        let said = err(&ends(6, &format!("prova {words} >/dev/full"), &here));
-        assert!(said.contains("standard output: there is no space"), "{words}: {said}");
+        let stderr = err(&assert_exit_code(6, &format!("prova {args} >/dev/full"), &dir));
+        assert!(stderr.contains("standard output: there is no space"), "{args}: {stderr}");
     }
-    ends(6, "prova run green.ron --trace - >/dev/full", &here);
+    assert_exit_code(6, "prova run green.ron --trace - >/dev/full", &dir);
 }
 
 #[test]
-fn a_closed_pipe_leaves_the_exit_code_to_the_verdict() {
-    let here = place("closed");
-    for (wanted, words) in [(1, "run red.ron"), (1, "run red.ron --json"), (0, "run green.ron")] {
-        // The program starts when the reader has gone.
-        let mut child = start(&format!("read; prova {words}"), &here);
+fn closed_pipe_does_not_change_the_exit_code() {
+    let dir = test_dir("closed");
+    for (expected, args) in [(1, "run red.ron"), (1, "run red.ron --json"), (0, "run green.ron")] {
+        // The program starts after the pipe is closed.
+        let mut child = start(&format!("read; prova {args}"), &dir);
         drop(child.stdout.take());
-        assert_eq!(child.wait_with_output().unwrap().status.code(), Some(wanted), "{words}");
+        assert_eq!(child.wait_with_output().unwrap().status.code(), Some(expected), "{args}");
     }
 }
 
 #[test]
-fn a_scenario_is_written_only_under_a_name_that_run_reads_as_one() {
-    let here = place("endings");
-    let before = names(&here);
+fn saving_a_scenario_requires_the_ron_extension() {
+    let dir = test_dir("endings");
+    let before = file_names(&dir);
     for name in ["x.yaml", "x.json", "x"] {
-        assert!(err(&ends(2, &format!("prova new {name}"), &here)).contains("`x.ron`"));
-        assert_eq!(names(&here), before);
+        assert!(err(&assert_exit_code(2, &format!("prova new {name}"), &dir)).contains("`x.ron`"));
+        assert_eq!(file_names(&dir), before);
     }
     let typed = r#"printf ':do cordon("n1")\n:save x.yaml\n' | prova dashboard green.ron --at 9s"#;
-    assert!(out(&ends(0, typed, &here)).contains("`x.ron`"));
-    assert!(!here.join("x.yaml").exists());
+    assert!(out(&assert_exit_code(0, typed, &dir)).contains("`x.ron`"));
+    assert!(!dir.join("x.yaml").exists());
 }
 
 #[test]
-fn a_dashboard_that_could_not_keep_its_session_says_so() {
-    let here = place("unkept");
+fn dashboard_reports_a_failed_session_save() {
+    let dir = test_dir("unkept");
     let typed = r#"ulimit -f 0; echo ':do cordon("n1")' | prova dashboard green.ron --at 9s"#;
-    assert!(err(&ends(6, typed, &here)).contains("the session is not kept"));
+    assert!(err(&assert_exit_code(6, typed, &dir)).contains("the session is not kept"));
 }
 
 #[test]
 fn outside_a_checkout_the_built_in_book_needs_a_temporary_folder() {
-    let said = err(&ends(6, "TMPDIR=no-such-folder prova book check", &place("built-in-book")));
-    assert!(said.contains("using the built-in book") && said.contains("no-such-folder"), "{said}");
+    let stderr = err(&assert_exit_code(
+        6,
+        "TMPDIR=no-such-folder prova book check",
+        &test_dir("built-in-book"),
+    ));
+    assert!(
+        stderr.contains("using the built-in book") && stderr.contains("no-such-folder"),
+        "{stderr}"
+    );
 }
 
 #[cfg(feature = "book")]
 #[test]
-fn the_book_replaces_only_a_book() {
-    let here = place("book");
-    put(&here, "book/src/SUMMARY.md", "# Summary\n");
-    put(&here, "target/book/notes.txt", "mine");
-    let said = err(&ends(6, "prova book build", &here));
-    assert!(said.contains("other than a built book"), "{said}");
-    assert_eq!(read(&here, "target/book/notes.txt"), "mine");
+fn book_build_does_not_overwrite_unrelated_files() {
+    let dir = test_dir("book");
+    write_file(&dir, "book/src/SUMMARY.md", "# Summary\n");
+    write_file(&dir, "target/book/notes.txt", "mine");
+    let stderr = err(&assert_exit_code(6, "prova book build", &dir));
+    assert!(stderr.contains("other than a built book"), "{stderr}");
+    assert_eq!(read(&dir, "target/book/notes.txt"), "mine");
 }

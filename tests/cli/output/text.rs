@@ -1,4 +1,4 @@
-//! Control characters, ids and names from users' files in everything that is written.
+//! Escaping of control characters, ids and names from user files in all output.
 
 use std::path::{Path, PathBuf};
 
@@ -7,21 +7,22 @@ use prova::texts::escaping::{escape_unprintable, shell_quote, unescape_printable
 use prova::texts::output_files::OutputFileText;
 use serde_json::{Value, json};
 
-use super::{ends, err, names, out, place, put, read, shell};
+use super::{assert_exit_code, err, file_names, out, read, shell, test_dir, write_file};
 
 /// A window title, one of our own colours, the one-character CSI, DEL, a carriage return, a
 /// bidirectional override and isolate, a line separator, and a character that XML forbids.
-const NASTY: &str = "a\u{1b}]0;t\u{7}\u{1b}[1m\u{9b}5m\u{7f}\r\u{202e}\u{2066}\u{2028}\u{ffff}z";
+const CONTROL_CHARS: &str =
+    "a\u{1b}]0;t\u{7}\u{1b}[1m\u{9b}5m\u{7f}\r\u{202e}\u{2066}\u{2028}\u{ffff}z";
 
 #[track_caller]
-fn assert_harmless(text: &str, what: &str) {
-    let found = text.chars().find(|it| NASTY.contains(*it) && !it.is_ascii_graphic());
-    assert_eq!(found, None, "{what}");
+fn assert_escaped(text: &str, context: &str) {
+    let found = text.chars().find(|ch| CONTROL_CHARS.contains(*ch) && !ch.is_ascii_graphic());
+    assert_eq!(found, None, "{context}");
 }
 
-fn nasty_place(name: &str) -> PathBuf {
-    let here = place(name);
-    let text = NASTY.escape_default();
+fn dir_with_control_chars(name: &str) -> PathBuf {
+    let dir = test_dir(name);
+    let text = CONTROL_CHARS.escape_default();
     let scenario = format!(
         r#"(title: "{text}", notes: "{text}", until: "20s", apply: ["pod.json"],
             cluster: (nodes: [(name: "n", count: 2)]),
@@ -31,13 +32,13 @@ fn nasty_place(name: &str) -> PathBuf {
     );
     let pod = json!({
         "apiVersion": "v1", "kind": "Pod",
-        "metadata": {"name": "web", "annotations": {"note": NASTY}},
-        "spec": {"containers": [{"name": "web", "image": format!("nginx{NASTY}")}]},
+        "metadata": {"name": "web", "annotations": {"note": CONTROL_CHARS}},
+        "spec": {"containers": [{"name": "web", "image": format!("nginx{CONTROL_CHARS}")}]},
     });
-    put(&here, "nasty.ron", &scenario);
-    put(&here, "pod.json", &escape_unprintable(&pod.to_string()));
-    put(&here, &format!("file{NASTY}.ron"), &scenario);
-    here
+    write_file(&dir, "nasty.ron", &scenario);
+    write_file(&dir, "pod.json", &escape_unprintable(&pod.to_string()));
+    write_file(&dir, &format!("file{CONTROL_CHARS}.ron"), &scenario);
+    dir
 }
 
 #[test]
@@ -47,8 +48,8 @@ fn messages_about_output_exist_in_both_languages() {
 
 #[test]
 fn no_output_carries_a_control_character_of_a_file() {
-    let here = nasty_place("controls");
-    for words in [
+    let dir = dir_with_control_chars("controls");
+    for args in [
         "run nasty.ron -v",
         "run nasty.ron --plain",
         "run nasty.ron --json",
@@ -63,78 +64,79 @@ fn no_output_carries_a_control_character_of_a_file() {
         "frame nasty.ron --at 15s --form svg",
         "dashboard nasty.ron --at 15s --plain",
     ] {
-        let output = ends(0, &format!("prova {words}"), &here);
-        assert_harmless(&(out(&output) + &err(&output)), words);
+        let output = assert_exit_code(0, &format!("prova {args}"), &dir);
+        assert_escaped(&(out(&output) + &err(&output)), args);
     }
-    for words in ["run \"$(echo file*)x\"", "\"$(echo file*)\"", "new file*"] {
-        let said = err(&shell(&format!("prova {words}"), &here));
-        assert!(said.contains(r"\u001b"), "{said}");
-        assert_harmless(&said, words);
+    for args in ["run \"$(echo file*)x\"", "\"$(echo file*)\"", "new file*"] {
+        let stderr = err(&shell(&format!("prova {args}"), &dir));
+        assert!(stderr.contains(r"\u001b"), "{stderr}");
+        assert_escaped(&stderr, args);
     }
 }
 
 #[test]
-fn our_colours_stay_and_the_same_sequence_in_a_file_does_not() {
-    let here = nasty_place("colours");
-    let text = out(&ends(0, "prova run nasty.ron --color always", &here));
+fn color_codes_are_escaped_only_if_they_come_from_input() {
+    let dir = dir_with_control_chars("colours");
+    let text = out(&assert_exit_code(0, "prova run nasty.ron --color always", &dir));
     assert!(text.contains("\u{1b}[94m✔\u{1b}[0m"), "{text}");
     assert!(text.contains(r"a\u001b]0;t\u0007\u001b[1m\u009b5m"), "{text}");
 }
 
 #[test]
 fn json_and_recordings_keep_the_values_that_they_escape() {
-    let here = nasty_place("json");
-    let report = out(&ends(0, "prova run nasty.ron --json --trace t", &here));
-    assert_eq!(serde_json::from_str::<Value>(&report).unwrap()["title"], NASTY);
-    assert_harmless(&read(&here, "t"), "the trace");
-    ends(0, "prova replay t", &here);
-    let line = json!([NASTY, r"\u009b", "\\\u{9b}", "\\", "\\uğğğ"]).to_string();
+    let dir = dir_with_control_chars("json");
+    let report = out(&assert_exit_code(0, "prova run nasty.ron --json --trace t", &dir));
+    assert_eq!(serde_json::from_str::<Value>(&report).unwrap()["title"], CONTROL_CHARS);
+    assert_escaped(&read(&dir, "t"), "the trace");
+    assert_exit_code(0, "prova replay t", &dir);
+    let line = json!([CONTROL_CHARS, r"\u009b", "\\\u{9b}", "\\", "\\uğğğ"]).to_string();
     assert_eq!(unescape_printable_json(&escape_unprintable(&line)), line);
 }
 
 #[test]
 fn a_proposed_command_can_be_pasted() {
-    let here = place("pasted");
+    let dir = test_dir("pasted");
     for name in ["a b;c.ron", "it's $(this).ron", "-dash.ron", "line\nbreak\u{1b}'\\.ron"] {
-        let said = err(&ends(0, &format!("prova new -- {}", shell_quote(name)), &here));
-        assert!(here.join(name).is_file(), "{name}");
-        let (_, argument) = said.trim_end().split_once("prova run ").unwrap();
-        ends(0, &format!("prova check {argument}"), &here);
+        let stderr =
+            err(&assert_exit_code(0, &format!("prova new -- {}", shell_quote(name)), &dir));
+        assert!(dir.join(name).is_file(), "{name}");
+        let (_, argument) = stderr.trim_end().split_once("prova run ").unwrap();
+        assert_exit_code(0, &format!("prova check {argument}"), &dir);
     }
-    for (words, proposed) in [
+    for (args, proposed) in [
         ("'a b;c.ron'", "prova run 'a b;c.ron'"),
         ("run 'https://example.invalid/a?b&c'", "curl -L 'https://example.invalid/a?b&c' |"),
     ] {
-        let said = err(&shell(&format!("prova {words}"), &here));
-        assert!(said.contains(proposed), "{said}");
+        let stderr = err(&shell(&format!("prova {args}"), &dir));
+        assert!(stderr.contains(proposed), "{stderr}");
     }
 }
 
 /// A course with a copy of a built-in exercise in another folder and with another id.
-fn course(here: &Path, folder: &str, id: &str) {
+fn course(dir: &Path, folder: &str, id: &str) {
     let built_in = "14-b-alarmi-kisalt";
     for file in ["exercise.ron", "start.ron", "solution.ron", "text.md"] {
         let text = embedded_assets::text(&embedded_assets::path_of(built_in, file))
             .unwrap()
             .replace(built_in, id);
-        let text = if file == "text.md" { format!("{text}{NASTY}\n") } else { text };
-        put(here, &format!("course/{}", embedded_assets::path_of(folder, file)), &text);
+        let text = if file == "text.md" { format!("{text}{CONTROL_CHARS}\n") } else { text };
+        write_file(dir, &format!("course/{}", embedded_assets::path_of(folder, file)), &text);
     }
 }
 
 #[test]
-fn an_exercise_lies_in_the_folder_of_its_own_name_whatever_its_id() {
-    let here = place("ids");
-    course(&here, "99-a b;c", "../../outside");
-    put(&here, "desk/.keep", "");
-    let before = names(&here);
+fn exercise_directory_does_not_depend_on_its_id() {
+    let dir = test_dir("ids");
+    course(&dir, "99-a b;c", "../../outside");
+    write_file(&dir, "desk/.keep", "");
+    let before = file_names(&dir);
     let learn = "cd desk && prova learn --course ../course 99-a";
-    let text = out(&ends(1, &format!("{learn} --once"), &here));
-    assert_eq!(names(&here), before);
-    assert_eq!(names(&here.join("desk/alistirmalar")), ["99-a b;c"]);
+    let text = out(&assert_exit_code(1, &format!("{learn} --once"), &dir));
+    assert_eq!(file_names(&dir), before);
+    assert_eq!(file_names(&dir.join("desk/alistirmalar")), ["99-a b;c"]);
     assert!(text.contains("prova learn '99-a b;c' --hint"), "{text}");
     assert!(text.contains(r"\u202e"), "{text}");
-    assert_harmless(&text, "the task");
-    let verified = out(&ends(1, &format!("{learn} --verify --seeds 1"), &here));
+    assert_escaped(&text, "the task");
+    let verified = out(&assert_exit_code(1, &format!("{learn} --verify --seeds 1"), &dir));
     assert!(verified.contains("differs from the id ../../outside"), "{verified}");
 }

@@ -13,7 +13,7 @@ use prova_http::LoopbackClient;
 use prova_http::server_limits::{ANONYMOUS_REQUESTS, BODY_BYTES, HEAD_BYTES};
 use prova_protocol::message::Request;
 
-use super::{CONFIG_MAPS, Served, empty};
+use super::{CONFIG_MAPS, ServerProcess, empty_dir};
 
 /// The value in a ConfigMap that no caller without credentials may see.
 const PRIVATE: &str = "private-value";
@@ -24,15 +24,15 @@ const BATCH: u64 = 16;
 const POLL: Duration = Duration::from_millis(2);
 
 /// Sends bytes on a new connection. The server may close it before it has read them all.
-fn send(client: &LoopbackClient, bytes: &[u8], patience: Duration) -> impl Read + Write + use<> {
+fn send(client: &LoopbackClient, bytes: &[u8], timeout: Duration) -> impl Read + Write + use<> {
     let mut stream = client.connect().unwrap();
     stream.conn.complete_io(&mut stream.sock).unwrap();
     let _ = stream.write_all(bytes).and_then(|()| stream.flush());
-    stream.sock.set_read_timeout(Some(patience)).unwrap();
+    stream.sock.set_read_timeout(Some(timeout)).unwrap();
     stream
 }
 
-/// The status and the text of what arrives before the connection ends or falls silent.
+/// Reads the status and text until the connection closes or times out.
 fn receive(stream: &mut impl Read) -> Option<(u16, String)> {
     let mut bytes = Vec::new();
     let _ = stream.read_to_end(&mut bytes);
@@ -41,7 +41,7 @@ fn receive(stream: &mut impl Read) -> Option<(u16, String)> {
     Some((text.get(9..12)?.parse().unwrap(), text))
 }
 
-fn patient(client: &LoopbackClient, bytes: &[u8]) -> impl Read + Write + use<> {
+fn send_with_long_timeout(client: &LoopbackClient, bytes: &[u8]) -> impl Read + Write + use<> {
     send(client, bytes, Duration::from_secs(60))
 }
 
@@ -52,34 +52,34 @@ fn post(headers: &str, body: &str) -> String {
     )
 }
 
-fn bearer(served: &Served) -> String {
-    format!("Authorization: Bearer {}\r\n", served.client.token)
+fn bearer(server: &ServerProcess) -> String {
+    format!("Authorization: Bearer {}\r\n", server.client.token)
 }
 
 /// The server's peak resident memory; zero on a system without `/proc`.
-fn peak_kib(served: &Served) -> u64 {
+fn peak_kib(server: &ServerProcess) -> u64 {
     if !cfg!(target_os = "linux") {
         return 0;
     }
-    let status = std::fs::read_to_string(format!("/proc/{}/status", served.child.id())).unwrap();
+    let status = std::fs::read_to_string(format!("/proc/{}/status", server.child.id())).unwrap();
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
     line.trim_end_matches("kB").trim().parse().unwrap()
 }
 
-/// The server still takes a write, has stayed small, and ends without a panic.
-fn assert_is_well(served: Served, kib_before: u64) {
-    served.create("afterwards", "1");
-    let growth = peak_kib(&served).saturating_sub(kib_before);
+/// Asserts that the server still accepts writes, has bounded memory growth, and exits without a panic.
+fn assert_healthy(server: ServerProcess, kib_before: u64) {
+    server.create("afterwards", "1");
+    let growth = peak_kib(&server).saturating_sub(kib_before);
     eprintln!("peak memory grew by {growth} KiB");
     assert!(growth < GROWTH_MAX_KIB);
-    let said = served.stop();
-    assert!(!said.contains("panic"), "{said}");
+    let stderr = server.stop();
+    assert!(!stderr.contains("panic"), "{stderr}");
 }
 
 #[test]
-fn broken_framing_and_excess_get_their_status() {
-    let served = Served::start(empty("raw-framing"), &["--paused"]);
-    let (before, kib, bearer) = (served.clock(&[]), peak_kib(&served), bearer(&served));
+fn malformed_and_oversized_requests_get_the_right_status() {
+    let server = ServerProcess::start(empty_dir("raw-framing"), &["--paused"]);
+    let (before, kib, bearer) = (server.clock(&[]), peak_kib(&server), bearer(&server));
     let with = |headers: &str, body: &str| post(&format!("{bearer}{headers}\r\n"), body);
     let sized = |body: &str| with(&format!("Content-Length: {}", body.len()), body);
     let chunked = |body: &str| with("Transfer-Encoding: chunked", body);
@@ -100,27 +100,33 @@ fn broken_framing_and_excess_get_their_status() {
         ("no credentials", post("Content-Length: 2\r\n", "{}"), 403),
         ("unknown token", post("Authorization: Bearer x\r\n", ""), 401),
     ] {
-        let answer = receive(&mut patient(&served.client, request.as_bytes()));
-        assert_eq!(answer.as_ref().map(|(status, _)| *status), Some(status), "{name}: {answer:?}");
+        let response = receive(&mut send_with_long_timeout(&server.client, request.as_bytes()));
+        assert_eq!(
+            response.as_ref().map(|(status, _)| *status),
+            Some(status),
+            "{name}: {response:?}"
+        );
     }
-    // The server stops reading, and the reset of the connection can overtake its answer.
+    // The server stops reading, so the connection reset may arrive before the response.
     let endless = with(&format!("A: {}", "x".repeat(256 * HEAD_BYTES)), "");
-    let answer = receive(&mut patient(&served.client, endless.as_bytes()));
-    assert!(answer.as_ref().is_none_or(|(status, _)| *status == 431), "{answer:?}");
-    assert_eq!(served.clock(&[]), before);
-    assert_is_well(served, kib);
+    let response = receive(&mut send_with_long_timeout(&server.client, endless.as_bytes()));
+    assert!(response.as_ref().is_none_or(|(status, _)| *status == 431), "{response:?}");
+    assert_eq!(server.clock(&[]), before);
+    assert_healthy(server, kib);
 }
 
 #[test]
-fn slow_senders_hold_up_nobody_with_credentials() {
-    let served = Served::start(empty("raw-slow"), &["--paused"]);
-    let (client, kib) = (&served.client, peak_kib(&served));
+fn slow_senders_do_not_block_authenticated_clients() {
+    let server = ServerProcess::start(empty_dir("raw-slow"), &["--paused"]);
+    let (client, kib) = (&server.client, peak_kib(&server));
     let _silent: Vec<_> = (0..50).map(|_| client.connect().unwrap()).collect();
-    let _heads: Vec<_> = (0..50).map(|_| patient(client, b"GET /version HTTP/1.1\r\nA")).collect();
-    // The interim response shows that the request has taken its place.
+    let _heads: Vec<_> =
+        (0..50).map(|_| send_with_long_timeout(client, b"GET /version HTTP/1.1\r\nA")).collect();
+    // The interim response shows that the request occupies a slot.
     let unfinished = post("Expect: 100-continue\r\nContent-Length: 1000000000000\r\n", "");
     let hold = |_| {
-        let (mut stream, mut line) = (patient(client, unfinished.as_bytes()), [0; 12]);
+        let (mut stream, mut line) =
+            (send_with_long_timeout(client, unfinished.as_bytes()), [0; 12]);
         stream.read_exact(&mut line).unwrap();
         assert_eq!(&line, b"HTTP/1.1 100");
         stream
@@ -131,16 +137,16 @@ fn slow_senders_hold_up_nobody_with_credentials() {
     assert_eq!(anonymous.send(&Request::new("GET", "/version")).unwrap().status, 429);
 
     let body = r#"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"slow"}}"#;
-    let request = post(&format!("{}Content-Length: {}\r\n", bearer(&served), body.len()), body);
-    let mut slow = patient(client, b"");
+    let request = post(&format!("{}Content-Length: {}\r\n", bearer(&server), body.len()), body);
+    let mut slow = send_with_long_timeout(client, b"");
     for (sent, byte) in request.bytes().enumerate() {
         slow.write_all(&[byte]).and_then(|()| slow.flush()).unwrap();
         if sent % 40 == 0 {
-            assert_eq!(served.get(&format!("{CONFIG_MAPS}/slow")).0, 404);
+            assert_eq!(server.get(&format!("{CONFIG_MAPS}/slow")).0, 404);
         }
     }
     assert_eq!(receive(&mut slow).unwrap().0, 201);
-    assert_is_well(served, kib);
+    assert_healthy(server, kib);
 }
 
 /// Well-formed requests, each with these header lines.
@@ -201,19 +207,20 @@ fn mutated(random: &mut Stream, corpus: &[String]) -> Vec<u8> {
     bytes
 }
 
-/// Sends half of the mutated requests, and gives the text of each answer to `check`.
-fn send_mutated(served: &Served, headers: &str, check: impl Fn(&str) -> bool) {
+/// Sends half of the mutated requests and passes each response to `check`.
+fn send_mutated(server: &ServerProcess, headers: &str, check: impl Fn(&str) -> bool) {
     let number = |name: &str, default: u64| {
-        std::env::var(name).map_or(default, |it| it.parse().expect(name))
+        std::env::var(name).map_or(default, |value| value.parse().expect(name))
     };
     let (count, corpus) = (number("PROVA_REQUESTS", 1_000) / 2, corpus(headers));
     let mut random = Stream::new(number("PROVA_SEED", 1), Slot(0), Purpose::named("raw requests"));
     let mut statuses: BTreeMap<u16, u64> = BTreeMap::new();
     for _ in 0..count.div_ceil(BATCH) {
         let requests: Vec<_> = (0..BATCH).map(|_| mutated(&mut random, &corpus)).collect();
-        let streams: Vec<_> = requests.iter().map(|it| send(&served.client, it, POLL)).collect();
-        // Requests are taken in order, so those of the batch that are complete have had their turn.
-        assert_eq!(served.get("/version").0, 200);
+        let streams: Vec<_> =
+            requests.iter().map(|request| send(&server.client, request, POLL)).collect();
+        // Requests are handled in order, so all complete requests of the batch have been processed.
+        assert_eq!(server.get("/version").0, 200);
         for (request, mut stream) in requests.iter().zip(streams) {
             let Some((status, text)) = receive(&mut stream) else { continue };
             assert!(check(&text), "{:?}\n{text}", String::from_utf8_lossy(request));
@@ -226,13 +233,13 @@ fn send_mutated(served: &Served, headers: &str, check: impl Fn(&str) -> bool) {
 
 #[test]
 fn mutated_requests_change_and_reveal_nothing_without_credentials_and_never_stop_the_server() {
-    let served = Served::start(empty("raw-mutated"), &["--paused"]);
-    served.clock(&["goto", "30s"]);
-    served.create("private", PRIVATE);
-    let (before, kib) = (served.clock(&[]), peak_kib(&served));
-    send_mutated(&served, "", |text| !text.contains(PRIVATE) && !text.contains("prova.clock/1"));
-    assert_eq!(served.clock(&[]), before);
-    send_mutated(&served, &bearer(&served), |text| !text.starts_with("HTTP/1.1 5"));
-    assert_ne!(served.clock(&[])["steps"], before["steps"]);
-    assert_is_well(served, kib);
+    let server = ServerProcess::start(empty_dir("raw-mutated"), &["--paused"]);
+    server.clock(&["goto", "30s"]);
+    server.create("private", PRIVATE);
+    let (before, kib) = (server.clock(&[]), peak_kib(&server));
+    send_mutated(&server, "", |text| !text.contains(PRIVATE) && !text.contains("prova.clock/1"));
+    assert_eq!(server.clock(&[]), before);
+    send_mutated(&server, &bearer(&server), |text| !text.starts_with("HTTP/1.1 5"));
+    assert_ne!(server.clock(&[])["steps"], before["steps"]);
+    assert_healthy(server, kib);
 }

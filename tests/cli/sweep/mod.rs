@@ -1,4 +1,4 @@
-//! Sweeps beyond one report: shards and their merge, several series, and plots.
+//! Sweep sharding, merging, multiple series and plots.
 
 use std::path::PathBuf;
 use std::process::Output;
@@ -14,25 +14,25 @@ const SHORT: &str = r#"(title: "short", until: "3s", cluster: (nodes: [(name: "n
     expect: [eventually(that: leader(etcd))])"#;
 
 /// An empty folder with the scenario `a.ron`.
-fn fresh(name: &str, scenario: &str) -> PathBuf {
+fn dir_with_scenario(name: &str, scenario: &str) -> PathBuf {
     std::fs::remove_dir_all(folder(name)).unwrap();
-    crate::with(name, "a.ron", scenario)
+    crate::dir_with_file(name, "a.ron", scenario)
 }
 
 /// `prova sweep`, in English unless the line names a language.
-fn sweep(line: &str, place: &PathBuf) -> Output {
+fn sweep(line: &str, dir: &PathBuf) -> Output {
     let lang = if line.contains("--lang") { "" } else { "--lang en" };
-    prova(&format!("sweep {lang} {line}").split_whitespace().collect::<Vec<_>>(), place)
+    prova(&format!("sweep {lang} {line}").split_whitespace().collect::<Vec<_>>(), dir)
 }
 
 /// Asserts the exit code and the parts of stderr, and that no result was printed.
 #[track_caller]
-fn says(line: &str, place: &PathBuf, wanted: i32, parts: &[&str]) -> String {
-    let output = sweep(line, place);
-    let said = err(&output);
-    assert_eq!((code(&output), out(&output).as_str()), (wanted, ""), "{line}\n{said}");
+fn assert_stderr(line: &str, dir: &PathBuf, expected: i32, parts: &[&str]) -> String {
+    let output = sweep(line, dir);
+    let stderr = err(&output);
+    assert_eq!((code(&output), out(&output).as_str()), (expected, ""), "{line}\n{stderr}");
     for part in parts {
-        assert!(said.contains(part), "{line}: no `{part}` in\n{said}");
+        assert!(stderr.contains(part), "{line}: no `{part}` in\n{stderr}");
     }
-    said
+    stderr
 }

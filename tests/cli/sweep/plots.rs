@@ -1,4 +1,4 @@
-//! `--plot`, and the drawings behind it.
+//! `--plot` and chart rendering.
 
 use std::fs;
 
@@ -9,7 +9,7 @@ use prova::texts::Lang;
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::{SHORT, fresh, says, sweep};
+use super::{SHORT, assert_stderr, dir_with_scenario, sweep};
 use crate::{code, out};
 
 fn chart(curves: &[(&str, Vec<u64>)]) -> DistributionChart {
@@ -22,14 +22,14 @@ fn chart(curves: &[(&str, Vec<u64>)]) -> DistributionChart {
 }
 
 #[test]
-fn a_terminal_plot_puts_values_where_the_axis_says() {
+fn terminal_plot_aligns_values_with_the_axis() {
     let lines = render_terminal(
         &chart(&[("", vec![0, 10, 10, 10, 10, 10, 10, 10, 30, 30])]),
         38,
         true,
         Lang::En,
     );
-    let wanted = "\
+    let expected = "\
 gap
 cumulative share
   100%+                              o
@@ -52,9 +52,9 @@ o n 10, median 10 ms, p90 30 ms
       |          ##
       |          ##                  :
       |::        ##                  #";
-    let drawn = lines.join("\n");
-    let (upper, marks) = drawn.rsplit_once('\n').unwrap();
-    assert_eq!(upper, wanted, "\n{drawn}");
+    let plot = lines.join("\n");
+    let (upper, marks) = plot.rsplit_once('\n').unwrap();
+    assert_eq!(upper, expected, "\n{plot}");
     assert_eq!(marks, format!("{:17}^p50{:13}p90^", "", ""));
 }
 
@@ -79,13 +79,13 @@ fn any_values_and_labels_fit_any_width() {
 
 #[test]
 fn a_long_tail_gets_a_logarithmic_axis_unless_a_value_is_zero() {
-    let drawn = |values| render_terminal(&chart(&[("", values)]), 80, true, Lang::En).join("\n");
-    let tail = drawn(vec![10, 100, 100, 10_000]);
+    let plot = |values| render_terminal(&chart(&[("", values)]), 80, true, Lang::En).join("\n");
+    let tail = plot(vec![10, 100, 100, 10_000]);
     assert!(tail.starts_with("gap (logarithmic axis)"), "{tail}");
     // Three decades in 72 cells.
     assert!(tail.contains(&format!("+{}+\n", format!("+{}", "-".repeat(23)).repeat(3))), "{tail}");
-    assert!(!drawn(vec![0, 100, 100, 10_000]).contains("logarithmic"));
-    assert!(!drawn(vec![10, 100, 100, 900]).contains("logarithmic"));
+    assert!(!plot(vec![0, 100, 100, 10_000]).contains("logarithmic"));
+    assert!(!plot(vec![10, 100, 100, 900]).contains("logarithmic"));
 }
 
 #[test]
@@ -97,11 +97,11 @@ fn a_reference_is_drawn_at_its_quantiles_and_widens_the_axis() {
         quantiles,
         colour_index: Some(0),
     });
-    let drawn = render_svg("t", std::slice::from_ref(&chart), false, Lang::En);
-    assert!(drawn.contains("paper · median 287.3 ms") && drawn.contains(">500 ms<"), "{drawn}");
+    let plot = render_svg("t", std::slice::from_ref(&chart), false, Lang::En);
+    assert!(plot.contains("paper · median 287.3 ms") && plot.contains(">500 ms<"), "{plot}");
     // The plot is 588 by 240 pixels.
-    assert!(drawn.contains(r#"class="given c0" d="M56 322L331 202L644 82""#), "{drawn}");
-    assert!(drawn.contains(r#"class="dot c0" cx="130" cy="202""#), "{drawn}");
+    assert!(plot.contains(r#"class="given c0" d="M56 322L331 202L644 82""#), "{plot}");
+    assert!(plot.contains(r#"class="dot c0" cx="130" cy="202""#), "{plot}");
     assert!(
         render_terminal(&chart, 80, true, Lang::En)
             .contains(&"x paper, median 287.3 ms".to_owned())
@@ -109,39 +109,39 @@ fn a_reference_is_drawn_at_its_quantiles_and_widens_the_axis() {
 }
 
 #[test]
-fn an_svg_plot_is_accessible_keeps_text_as_text_and_leaves_the_json_alone() {
-    let place = fresh("plots-svg", &SHORT.replace("short", r"</title><script>&\u{1b}"));
+fn svg_plot_is_accessible_and_escaped_and_does_not_change_json() {
+    let dir = dir_with_scenario("plots-svg", &SHORT.replace("short", r"</title><script>&\u{1b}"));
     let job = "a.ron --seeds 1..3 --measure events-delivered --json";
-    let json = out(&sweep(job, &place));
+    let json = out(&sweep(job, &dir));
     for _ in 0..2 {
-        let output = sweep(&format!("{job} --plot p.svg"), &place);
+        let output = sweep(&format!("{job} --plot p.svg"), &dir);
         assert_eq!((code(&output), &out(&output)), (0, &json));
     }
     let json: Value = serde_json::from_str(&json).unwrap();
     for name in ["p10", "p25", "median", "p75", "p90", "p99", "max", "mean"] {
         assert!(json["quantiles"][name].as_f64().unwrap() > 0.0, "{name}");
     }
-    let drawn = fs::read_to_string(place.join("p.svg")).unwrap();
+    let plot = fs::read_to_string(dir.join("p.svg")).unwrap();
     let median = format!("n 3, median {}, ", json["quantiles"]["median"].as_f64().unwrap());
     let title = r"<title>&lt;/title&gt;&lt;script&gt;&amp;\u001b · 3 seeds";
     for part in [title, &median, r#"role="img""#, "prefers-color-scheme:dark"] {
-        assert!(drawn.contains(part), "{part}\n{drawn}");
+        assert!(plot.contains(part), "{part}\n{plot}");
     }
-    assert!(!drawn.contains("<script") && !drawn.contains('\u{1b}'));
+    assert!(!plot.contains("<script") && !plot.contains('\u{1b}'));
 }
 
 #[test]
-fn a_plot_replaces_no_other_file_and_spoils_no_output() {
-    let place = fresh("plots-refused", SHORT);
-    fs::write(place.join("logo.svg"), "<svg/>").unwrap();
-    for (line, wanted, part) in [
+fn plot_rejects_invalid_destinations() {
+    let dir = dir_with_scenario("plots-refused", SHORT);
+    fs::write(dir.join("logo.svg"), "<svg/>").unwrap();
+    for (line, expected, part) in [
         ("a.ron --plot logo.svg", 6, "not a plot that Prova drew"),
         ("a.ron --plot absent/p.svg", 6, "absent/p.svg"),
         ("--plot a.ron", 2, "put --plot last"),
         ("--plot", 2, "FILE"),
         ("a.ron --csv --plot", 2, "name a file"),
     ] {
-        says(line, &place, wanted, &[part]);
+        assert_stderr(line, &dir, expected, &[part]);
     }
-    assert_eq!(fs::read_to_string(place.join("logo.svg")).unwrap(), "<svg/>");
+    assert_eq!(fs::read_to_string(dir.join("logo.svg")).unwrap(), "<svg/>");
 }

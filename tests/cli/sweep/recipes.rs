@@ -1,6 +1,6 @@
 //! The recipes of `book/manual/many-machines.md`. `.ci/slurm` runs the one for Slurm.
 
-use super::fresh;
+use super::dir_with_scenario;
 use crate::{code, err, out, prova};
 
 const PAGE: &str = include_str!("../../../book/manual/many-machines.md");
@@ -9,11 +9,11 @@ const JOB: &str = include_str!("../../../book/manual/many-machines/sweep-job.yam
 const MERGE: &str = include_str!("../../../book/manual/many-machines/merge-job.yaml");
 const REHEARSAL: &str = include_str!("../../../book/manual/many-machines/rehearsal.ron");
 
-fn rehearse(name: &str, job: &str) -> (i32, String) {
-    let place = fresh(name, REHEARSAL);
-    std::fs::write(place.join("sweep-job.yaml"), job).unwrap();
-    std::fs::write(place.join("merge-job.yaml"), MERGE).unwrap();
-    let output = prova(&["run", "a.ron", "--lang", "en"], &place);
+fn simulate_job(name: &str, job: &str) -> (i32, String) {
+    let dir = dir_with_scenario(name, REHEARSAL);
+    std::fs::write(dir.join("sweep-job.yaml"), job).unwrap();
+    std::fs::write(dir.join("merge-job.yaml"), MERGE).unwrap();
+    let output = prova(&["run", "a.ron", "--lang", "en"], &dir);
     (code(&output), out(&output) + &err(&output))
 }
 
@@ -24,12 +24,13 @@ fn the_page_shows_the_files_of_its_recipes() {
 
 #[test]
 fn every_index_of_the_job_completes_although_a_node_dies() {
-    let (exit, said) = rehearse("recipe-job", JOB);
-    assert!(exit == 0 && said.contains("✔ Every index completes"), "{said}");
+    let (exit, output) = simulate_job("recipe-job", JOB);
+    assert!(exit == 0 && output.contains("✔ Every index completes"), "{output}");
 }
 
 #[test]
-fn a_job_that_waits_for_the_pods_of_the_dead_node_fails_the_rehearsal() {
-    let (exit, said) = rehearse("recipe-waits", &JOB.replace("TerminatingOrFailed", "Failed"));
-    assert!(exit == 1 && said.contains("✖ Every index completes"), "{said}");
+fn job_that_waits_for_pods_on_a_dead_node_fails() {
+    let (exit, output) =
+        simulate_job("recipe-waits", &JOB.replace("TerminatingOrFailed", "Failed"));
+    assert!(exit == 1 && output.contains("✖ Every index completes"), "{output}");
 }

@@ -3,34 +3,46 @@
 use std::fs;
 use std::process::Stdio;
 
-use super::{SHORT, fresh, says, sweep};
-use crate::{BREAKS, code, err, out, scenario};
+use super::{SHORT, assert_stderr, dir_with_scenario, sweep};
+use crate::{FAILING, code, err, out, scenario};
 
-/// Compares each form on one machine with the merge of a folder that is all that is left.
-fn merges_as_one_machine(name: &str, text: &str, job: &str, forms: &[&str], wanted: i32) -> String {
-    let place = fresh(name, text);
-    let whole: Vec<_> = forms.iter().map(|form| sweep(&format!("{job} {form}"), &place)).collect();
+/// Compares each output format of an unsharded run with a merge that has only the shard directory.
+fn assert_merge_matches_unsharded(
+    name: &str,
+    text: &str,
+    job: &str,
+    forms: &[&str],
+    expected: i32,
+) -> String {
+    let dir = dir_with_scenario(name, text);
+    let unsharded: Vec<_> =
+        forms.iter().map(|form| sweep(&format!("{job} {form}"), &dir)).collect();
     // Indexes from 0, in another language than the merge.
     for index in 0..2 {
-        says(&format!("{job} --shard {index}/2 --out o --lang tr"), &place, 0, &["yazıldı"]);
+        assert_stderr(&format!("{job} --shard {index}/2 --out o --lang tr"), &dir, 0, &["yazıldı"]);
     }
-    fs::remove_file(place.join("a.ron")).unwrap();
-    for (form, whole) in forms.iter().zip(&whole) {
-        let merged = sweep(&format!("--merge o {form}"), &place);
-        assert_eq!((code(whole), code(&merged)), (wanted, wanted), "{form}: {}", err(&merged));
-        assert!(!out(whole).is_empty());
-        assert_eq!((out(&merged), err(&merged)), (out(whole), err(whole)), "{form}");
+    fs::remove_file(dir.join("a.ron")).unwrap();
+    for (form, unsharded) in forms.iter().zip(&unsharded) {
+        let merged = sweep(&format!("--merge o {form}"), &dir);
+        assert_eq!(
+            (code(unsharded), code(&merged)),
+            (expected, expected),
+            "{form}: {}",
+            err(&merged)
+        );
+        assert!(!out(unsharded).is_empty());
+        assert_eq!((out(&merged), err(&merged)), (out(unsharded), err(unsharded)), "{form}");
     }
-    whole.iter().map(out).collect()
+    unsharded.iter().map(out).collect()
 }
 
 #[test]
-fn a_merge_of_several_series_equals_one_machine_in_every_form() {
+fn merged_series_match_an_unsharded_run_in_every_format() {
     let job = "a.ron --seeds 4..6 --measure events-delivered --measure write-gap --until 4s \
                --nodes 2 --set pre-vote=false --set node-monitor-period=4s --bug no-check-quorum \
                --vary election-timeout=500ms --vary election-timeout=1s";
     let forms = ["--plot", "--json", "--csv", "--plot - --lang tr"];
-    let all = merges_as_one_machine("shards-forms", SHORT, job, &forms, 0);
+    let all = assert_merge_matches_unsharded("shards-forms", SHORT, job, &forms, 0);
     for part in ["4 – 6 · election-timeout=1s", r#""setting":"election-timeout=500ms""#, "<svg"]
     {
         assert!(all.contains(part), "{part}\n{all}");
@@ -39,40 +51,46 @@ fn a_merge_of_several_series_equals_one_machine_in_every_form() {
 }
 
 #[test]
-fn a_merge_fails_and_shrinks_as_one_machine() {
-    let (text, forms) = (scenario(BREAKS), ["--shrink", "--json"]);
-    let all = merges_as_one_machine("shards-failed", &text, "a.ron --seeds 1..2", &forms, 1);
+fn merge_fails_and_shrinks_like_an_unsharded_run() {
+    let (text, forms) = (scenario(FAILING), ["--shrink", "--json"]);
+    let all =
+        assert_merge_matches_unsharded("shards-failed", &text, "a.ron --seeds 1..2", &forms, 1);
     assert!(all.contains("seeds: 1, 2") && all.contains("It is assumed"), "{all}");
     assert!(all.contains("(seed 1)") || all.contains("seed 1 "), "{all}");
 }
 
 #[test]
-fn a_merge_is_inconclusive_as_one_machine() {
+fn merge_is_inconclusive_like_an_unsharded_run() {
     let volume =
         "      volumes: [{name: v, hostPath: {path: /d, type: Directory}}]\n      containers:";
-    let text = scenario(BREAKS).replace("      containers:", volume);
+    let text = scenario(FAILING).replace("      containers:", volume);
     // One seed, so that the second shard is empty.
-    merges_as_one_machine("shards-open", &text, "a.ron --seeds 7", &[""], 7);
+    assert_merge_matches_unsharded("shards-open", &text, "a.ron --seeds 7", &[""], 7);
 }
 
 #[test]
-fn unusable_shards_are_named_with_commands_that_make_them() {
-    let place = fresh("shards-unusable", SHORT);
+fn unusable_shards_are_reported_with_commands_to_rerun_them() {
+    let dir = dir_with_scenario("shards-unusable", SHORT);
     let job = "a.ron --seeds 1..7 --measure elections";
-    let file = |folder: &str, index: u32| place.join(format!("{folder}/shard-{index}-of-7.jsonl"));
+    let file = |folder: &str, index: u32| dir.join(format!("{folder}/shard-{index}-of-7.jsonl"));
     for index in [1, 3, 6] {
-        says(&format!("{job} --shard {index}/7 --out o"), &place, 0, &["written"]);
+        assert_stderr(&format!("{job} --shard {index}/7 --out o"), &dir, 0, &["written"]);
     }
-    says(&format!("{job} --shard 1/7 --out o"), &place, 0, &["skipped"]);
-    says(&format!("{job} --shard 4/7 --out options --set pre-vote=false"), &place, 0, &[]);
-    fs::write(place.join("a.ron"), SHORT.replace("3s", "4s")).unwrap();
-    says(&format!("{job} --shard 5/7 --out content"), &place, 0, &[]);
-    says(&format!("{job} --shard 5/7 --out o"), &place, 6, &["another job", "other content"]);
-    fs::write(place.join("a.ron"), SHORT).unwrap();
+    assert_stderr(&format!("{job} --shard 1/7 --out o"), &dir, 0, &["skipped"]);
+    assert_stderr(&format!("{job} --shard 4/7 --out options --set pre-vote=false"), &dir, 0, &[]);
+    fs::write(dir.join("a.ron"), SHORT.replace("3s", "4s")).unwrap();
+    assert_stderr(&format!("{job} --shard 5/7 --out content"), &dir, 0, &[]);
+    assert_stderr(
+        &format!("{job} --shard 5/7 --out o"),
+        &dir,
+        6,
+        &["another job", "other content"],
+    );
+    fs::write(dir.join("a.ron"), SHORT).unwrap();
     fs::copy(file("options", 4), file("o", 4)).unwrap();
     fs::copy(file("content", 5), file("o", 5)).unwrap();
     fs::copy(file("o", 1), file("o", 7)).unwrap();
-    fs::copy(file("o", 1), place.join("o/shard-1-of-2.jsonl")).unwrap();
+    fs::copy(file("o", 1), dir.join("o/shard-1-of-2.jsonl")).unwrap();
     let text = |index| fs::read_to_string(file("o", index)).unwrap();
     fs::write(file("o", 3), &text(3)[..text(3).len() - 9]).unwrap();
     fs::write(file("o", 6), text(6).replace(r#""build":""#, r#""build":"9."#)).unwrap();
@@ -86,44 +104,44 @@ fn unusable_shards_are_named_with_commands_that_make_them() {
         "7/7: the file is cut off or damaged",
         "shard-1-of-2.jsonl is not one of this job's shards",
     ];
-    let said = says("--merge o", &place, 6, &parts);
-    for command in said.lines().filter_map(|line| line.trim().strip_prefix("prova sweep ")) {
-        says(command, &place, 0, &["written"]);
+    let stderr = assert_stderr("--merge o", &dir, 6, &parts);
+    for command in stderr.lines().filter_map(|line| line.trim().strip_prefix("prova sweep ")) {
+        assert_stderr(command, &dir, 0, &["written"]);
     }
-    let merged = sweep(&format!("{job} --merge o --csv"), &place);
+    let merged = sweep(&format!("{job} --merge o --csv"), &dir);
     assert_eq!((code(&merged), out(&merged).lines().count()), (0, 8), "{}", err(&merged));
     fs::write(file("o", 1), text(1).replace(r#""values":[[1]]"#, r#""values":[[2]]"#)).unwrap();
-    says("--merge o", &place, 6, &["not finished: 1\n", "damaged"]);
+    assert_stderr("--merge o", &dir, 6, &["not finished: 1\n", "damaged"]);
 }
 
 #[test]
 fn shards_that_start_at_once_share_a_new_folder() {
-    let place = fresh("shards-at-once", SHORT);
+    let dir = dir_with_scenario("shards-at-once", SHORT);
     let start = |shard: &str| {
         let mut command = crate::program::command();
         command.args(["sweep", "a.ron", "--seeds", "1..3", "--out", "new/o", "--shard", shard]);
-        command.current_dir(&place).stderr(Stdio::null()).spawn().unwrap()
+        command.current_dir(&dir).stderr(Stdio::null()).spawn().unwrap()
     };
     for mut child in ["0/3", "1/3", "2/3", "3/3"].map(start) {
         assert!(child.wait().unwrap().success());
     }
-    assert_eq!(fs::read_dir(place.join("new/o")).unwrap().count(), 4);
-    assert!(out(&sweep("--merge new/o", &place)).contains("3 seeds: 1 – 3"));
+    assert_eq!(fs::read_dir(dir.join("new/o")).unwrap().count(), 4);
+    assert!(out(&sweep("--merge new/o", &dir)).contains("3 seeds: 1 – 3"));
 }
 
 #[test]
 fn a_folder_of_another_job_or_version_is_refused() {
-    let place = fresh("shards-other", SHORT);
+    let dir = dir_with_scenario("shards-other", SHORT);
     let job = "a.ron --seeds 1 --shard 1/1 --out o";
-    says(&format!("{job} --json"), &place, 0, &["prova sweep --merge o --json"]);
-    says("a.ron --seeds 1 --shard 1/2 --out o", &place, 6, &["split into 1 shard\n"]);
-    says(
+    assert_stderr(&format!("{job} --json"), &dir, 0, &["prova sweep --merge o --json"]);
+    assert_stderr("a.ron --seeds 1 --shard 1/2 --out o", &dir, 6, &["split into 1 shard\n"]);
+    assert_stderr(
         "a.ron --seeds 2 --merge o",
-        &place,
+        &dir,
         6,
         &["other options (prova sweep a.ron --seeds 1..1"],
     );
-    let file = place.join("o/prova-job.json");
+    let file = dir.join("o/prova-job.json");
     let text = fs::read_to_string(&file).unwrap();
     for (old, new, part) in [
         (r#""build":""#, r#""build":"9."#, "merge with that version"),
@@ -133,19 +151,19 @@ fn a_folder_of_another_job_or_version_is_refused() {
         ("}}", "", "damaged"),
     ] {
         fs::write(&file, text.replace(old, new)).unwrap();
-        says("--merge o", &place, 6, &[part]);
+        assert_stderr("--merge o", &dir, 6, &[part]);
     }
-    says(job, &place, 0, &["skipped"]);
-    assert_eq!(code(&sweep("--merge o", &place)), 0);
+    assert_stderr(job, &dir, 0, &["skipped"]);
+    assert_eq!(code(&sweep("--merge o", &dir)), 0);
 }
 
 #[test]
 fn wrong_shard_options_are_refused_and_write_nothing() {
-    let place = fresh("shards-usage", SHORT);
+    let dir = dir_with_scenario("shards-usage", SHORT);
     for word in ["3", "5/4", "0/0", "/4", "a/b", "1/100001", "1/2/3"] {
-        says(&format!("a.ron --out o --shard {word}"), &place, 2, &[word, "INDEX/COUNT"]);
+        assert_stderr(&format!("a.ron --out o --shard {word}"), &dir, 2, &[word, "INDEX/COUNT"]);
     }
-    for (line, wanted, part) in [
+    for (line, expected, part) in [
         ("a.ron --shard 1/2", 2, "--out"),
         ("a.ron --out o", 2, "--shard"),
         ("a.ron --shard 1/2 --out o --merge o", 2, "--merge"),
@@ -154,7 +172,7 @@ fn wrong_shard_options_are_refused_and_write_nothing() {
         ("a.ron --shard 1/2 --out a.ron", 6, "cannot write"),
         ("a.ron --shard 1/2 --out o --vary pre-vot=false", 3, "pre-vote"),
     ] {
-        says(line, &place, wanted, &[part]);
+        assert_stderr(line, &dir, expected, &[part]);
     }
-    assert!(!place.join("o").exists());
+    assert!(!dir.join("o").exists());
 }

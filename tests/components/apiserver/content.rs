@@ -1,4 +1,4 @@
-//! What was written is what is stored: it comes back whole, and the digest sees all of it.
+//! Objects round-trip through the API server, and every field affects the digest.
 
 use std::collections::BTreeSet;
 
@@ -13,8 +13,8 @@ use prova::wire::apiserver_messages::ApiServerIn;
 use prova::wire::kubectl_messages::{DrainFlags, KubectlCommand, KubectlIn};
 use serde_json::{Value, json};
 
-use super::harness::Stage;
-use super::{ADMIN, begin};
+use super::harness::ApiServerHarness;
+use super::{ADMIN, start_cluster};
 
 /// A pod as `kubectl get pod -o json` shows it.
 const RUNNING_POD: &str = include_str!("../../samples/running-pod.json");
@@ -29,18 +29,19 @@ const MANIFESTS: &[&str] = &[
     "tests/samples/kinds.yaml",
 ];
 
-struct Files;
+struct RepositoryFiles;
 
-impl Sources for Files {
+impl Sources for RepositoryFiles {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
-        std::fs::read_to_string(root.join(name)).map_err(|why| ReadError::Other(why.to_string()))
+        std::fs::read_to_string(root.join(name))
+            .map_err(|error| ReadError::Other(error.to_string()))
     }
 }
 
-/// Every object of the manifests, with the JSON that was written: kubectl leaves it beside them.
-fn applied() -> Vec<(Object, Value)> {
-    let loaded = load(MANIFESTS, &Overrides::default(), &Files);
+/// Every object of the manifests, with the JSON from its last-applied annotation.
+fn load_manifests() -> Vec<(Object, Value)> {
+    let loaded = load(MANIFESTS, &Overrides::default(), &RepositoryFiles);
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
     let written = |object: &Object| {
         let annotations = &object.meta().annotations;
@@ -56,42 +57,42 @@ fn running_pod() -> Value {
     serde_json::from_str(RUNNING_POD).expect("JSON")
 }
 
-/// A stage in which pods can be made.
-fn with_account() -> Stage {
-    let mut stage = begin(1, 1);
+/// A harness with the default ServiceAccount, so that pods can be created.
+fn with_account() -> ApiServerHarness {
+    let mut harness = start_cluster(1, 1);
     let metadata = prova::api::ObjectMeta::named("default", "default");
     let account = ServiceAccount { metadata };
-    put(&mut stage, ApiCall::Create { object: account.into() });
-    stage
+    put(&mut harness, ApiCall::Create { object: account.into() });
+    harness
 }
 
-/// Calls the server and takes the object that it shows.
-fn put(stage: &mut Stage, call: ApiCall) -> Object {
-    match stage.call((0, 0), ADMIN, call) {
+/// Calls the server and returns the object in the response.
+fn put(harness: &mut ApiServerHarness, call: ApiCall) -> Object {
+    match harness.call((0, 0), ADMIN, call) {
         Some(Ok(ApiOk::Object(object))) => object,
         other => panic!("refused: {other:?}"),
     }
 }
 
-fn stored(stage: &mut Stage, object: &Object) -> Value {
-    put(stage, ApiCall::Get { kind: object.kind(), key: object.key() }).to_json()
+fn get_json(harness: &mut ApiServerHarness, object: &Object) -> Value {
+    put(harness, ApiCall::Get { kind: object.kind(), key: object.key() }).to_json()
 }
 
-/// Whether everything of `written` is in `found`. Quantities count by value, as the API server
-/// writes them anew; a null is nothing.
-fn holds(found: &Value, written: &Value, path: &str, lost: &mut Vec<String>) {
+/// Collects the values of `written` that are not in `found`. Quantities are compared by value, since the API
+/// server normalizes them; nulls are ignored.
+fn collect_differences(found: &Value, written: &Value, path: &str, lost: &mut Vec<String>) {
     match (found, written) {
         (_, Value::Null) => {}
         (Value::Object(found), Value::Object(written)) => {
             for (name, value) in written {
                 let nothing = Value::Null;
-                let own = found.get(name).unwrap_or(&nothing);
-                holds(own, value, &format!("{path}.{name}"), lost);
+                let actual = found.get(name).unwrap_or(&nothing);
+                collect_differences(actual, value, &format!("{path}.{name}"), lost);
             }
         }
         (Value::Array(found), Value::Array(written)) if found.len() == written.len() => {
-            for (place, (found, written)) in found.iter().zip(written).enumerate() {
-                holds(found, written, &format!("{path}[{place}]"), lost);
+            for (index, (found, written)) in found.iter().zip(written).enumerate() {
+                collect_differences(found, written, &format!("{path}[{index}]"), lost);
             }
         }
         (found, written) if found == written => {}
@@ -108,65 +109,64 @@ fn holds(found: &Value, written: &Value, path: &str, lost: &mut Vec<String>) {
 }
 
 #[test]
-fn what_was_applied_comes_back_whole() {
-    let mut stage = with_account();
+fn applied_objects_round_trip() {
+    let mut harness = with_account();
     let mut lost = Vec::new();
     let mut kinds = BTreeSet::new();
-    for (object, written) in applied() {
+    for (object, written) in load_manifests() {
         if object.kind().is_namespaced() && object.key().namespace != "default" {
             continue;
         }
-        put(&mut stage, ApiCall::Create { object: object.clone() });
-        let found = stored(&mut stage, &object);
-        holds(&found, &written, &object.kind().to_string(), &mut lost);
+        put(&mut harness, ApiCall::Create { object: object.clone() });
+        let found = get_json(&mut harness, &object);
+        collect_differences(&found, &written, &object.kind().to_string(), &mut lost);
         kinds.insert(object.kind().name());
     }
     assert!(lost.is_empty(), "{lost:#?}");
     assert!(kinds.len() > 20, "{kinds:?}");
 }
 
-/// The fields that the server gives anew.
-const SERVER: &[&str] =
+/// The fields that the server sets.
+const SERVER_FIELDS: &[&str] =
     &["uid", "resourceVersion", "creationTimestamp", "generation", "managedFields"];
 
 fn without_server_fields(mut json: Value) -> Value {
     if let Some(meta) = json["metadata"].as_object_mut() {
-        SERVER.iter().for_each(|field| drop(meta.remove(*field)));
+        SERVER_FIELDS.iter().for_each(|field| drop(meta.remove(*field)));
     }
     json
 }
 
 #[test]
-fn a_running_pod_comes_back_as_it_was() {
-    let mut stage = with_account();
+fn running_pod_round_trips() {
+    let mut harness = with_account();
     let written = running_pod();
     let mut object = Object::from_json(Kind::Pod, written.clone()).expect("a pod");
     object.meta_mut().resource_version = 0;
-    let made = put(&mut stage, ApiCall::Create { object: object.clone() });
-    // The status is a part of its own.
+    let created = put(&mut harness, ApiCall::Create { object: object.clone() });
+    // The status is a subresource.
     let mut reported = object.clone();
-    reported.meta_mut().uid = made.meta().uid;
-    put(&mut stage, ApiCall::Update { object: reported, part: ObjectPart::Status });
-    let found = without_server_fields(stored(&mut stage, &object));
+    reported.meta_mut().uid = created.meta().uid;
+    put(&mut harness, ApiCall::Update { object: reported, part: ObjectPart::Status });
+    let found = without_server_fields(get_json(&mut harness, &object));
     let written = without_server_fields(written);
     let mut differences = Vec::new();
-    holds(&found, &written, "lost", &mut differences);
-    holds(&written, &found, "invented", &mut differences);
+    collect_differences(&found, &written, "lost", &mut differences);
+    collect_differences(&written, &found, "invented", &mut differences);
     assert!(differences.is_empty(), "{differences:#?}");
 }
 
-/// The places of all values that are no lists or maps.
-fn leaves(json: &Value, pointer: &str, found: &mut Vec<String>) {
+fn collect_leaf_pointers(json: &Value, pointer: &str, found: &mut Vec<String>) {
     match json {
         Value::Object(fields) => {
             for (name, value) in fields {
                 let name = name.replace('~', "~0").replace('/', "~1");
-                leaves(value, &format!("{pointer}/{name}"), found);
+                collect_leaf_pointers(value, &format!("{pointer}/{name}"), found);
             }
         }
         Value::Array(items) => {
-            for (place, value) in items.iter().enumerate() {
-                leaves(value, &format!("{pointer}/{place}"), found);
+            for (index, value) in items.iter().enumerate() {
+                collect_leaf_pointers(value, &format!("{pointer}/{index}"), found);
             }
         }
         Value::Null => {}
@@ -174,63 +174,70 @@ fn leaves(json: &Value, pointer: &str, found: &mut Vec<String>) {
     }
 }
 
-/// The same text with one letter more, less or other.
-fn altered(text: &str, at: Index, how: u8) -> String {
-    let mut letters: Vec<char> = text.chars().collect();
-    let place = at.index(letters.len() + 1);
-    match (how % 4, letters.get(place).copied()) {
-        (0, Some(letter)) => letters[place] = if letter == '1' { '2' } else { '1' },
-        (1, Some(_)) => drop(letters.remove(place)),
-        (2, _) => letters.push('\0'),
-        _ => letters.insert(place, 'x'),
+/// Inserts, removes or replaces one character.
+fn mutate_text(text: &str, at: Index, mutation: u8) -> String {
+    let mut chars: Vec<char> = text.chars().collect();
+    let index = at.index(chars.len() + 1);
+    match (mutation % 4, chars.get(index).copied()) {
+        (0, Some(ch)) => chars[index] = if ch == '1' { '2' } else { '1' },
+        (1, Some(_)) => drop(chars.remove(index)),
+        (2, _) => chars.push('\0'),
+        _ => chars.insert(index, 'x'),
     }
-    letters.into_iter().collect()
+    chars.into_iter().collect()
 }
 
-/// An object and the same with one value changed; none when no object has that value.
-fn changed(object: &Object, which: Index, at: Index, how: u8) -> Option<(String, Object)> {
+/// Changes one value of an object. Returns `None` if the result is invalid or equivalent.
+fn mutate_object(
+    object: &Object,
+    which: Index,
+    at: Index,
+    mutation: u8,
+) -> Option<(String, Object)> {
     let mut json = object.to_json();
-    let mut places = Vec::new();
-    leaves(&json, "", &mut places);
-    places.retain(|place| place != "/kind");
-    let place = places[which.index(places.len())].clone();
-    let value = json.pointer_mut(&place)?;
+    let mut pointers = Vec::new();
+    collect_leaf_pointers(&json, "", &mut pointers);
+    pointers.retain(|pointer| pointer != "/kind");
+    let pointer = pointers[which.index(pointers.len())].clone();
+    let value = json.pointer_mut(&pointer)?;
     *value = match &*value {
-        Value::Bool(is) => json!(!is),
+        Value::Bool(flag) => json!(!flag),
         Value::Number(number) => json!(number.as_i64()? + 1),
-        Value::String(text) => json!(altered(text, at, how)),
+        Value::String(text) => json!(mutate_text(text, at, mutation)),
         Value::Null | Value::Array(_) | Value::Object(_) => return None,
     };
-    let written = json.pointer(&place)?.clone();
+    let written = json.pointer(&pointer)?.clone();
     let kind = Kind::in_version(json["apiVersion"].as_str()?, json["kind"].as_str()?);
     let other = Object::from_json(kind, json).ok()?;
-    // Some texts mean the same: `1000m` and `1`.
+    // Some values are equivalent, such as `1000m` and `1`.
     let shown = other.to_json();
-    (shown.pointer(&place) != object.to_json().pointer(&place))
-        .then_some((format!("{place} = {written}"), other))
+    (shown.pointer(&pointer) != object.to_json().pointer(&pointer))
+        .then_some((format!("{pointer} = {written}"), other))
 }
 
-fn of_command(command: KubectlCommand) -> Digest {
+fn command_digest(command: KubectlCommand) -> Digest {
     let mut digest = Digest::default();
     KubectlIn::Do(Box::new(command)).digest(&mut digest);
     digest
 }
 
-/// The digest of a short play in which an object is made.
-fn of_play(stage: &Stage, object: Object) -> Digest {
-    let mut stage = stage.clone();
-    stage.send((0, 0), ADMIN, ApiCall::Create { object });
-    stage.run(prova::kernel::Span::secs(1));
-    stage.sim.digest()
+/// The digest of a short run that creates the object.
+fn run_digest(harness: &ApiServerHarness, object: Object) -> Digest {
+    let mut harness = harness.clone();
+    harness.send((0, 0), ADMIN, ApiCall::Create { object });
+    harness.run(prova::kernel::Span::secs(1));
+    harness.sim.digest()
 }
 
-/// A text of few letters, so that texts are nearly the same.
+/// Strings over a small alphabet, so that near-duplicates are common.
 fn word() -> impl Strategy<Value = Str> {
     "[ab\0]{0,9}".prop_map(Str::from)
 }
 
 fn command() -> impl Strategy<Value = KubectlCommand> {
-    let key = || (word(), word()).prop_map(|(space, name)| prova::api::ObjectKey::new(space, name));
+    let key = || {
+        (word(), word()).prop_map(|(namespace, name)| prova::api::ObjectKey::new(namespace, name))
+    };
     let kind = || prop::sample::select(vec![Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet]);
     prop_oneof![
         (kind(), key(), prop::option::of(0i64..3)).prop_map(|(kind, key, grace)| {
@@ -283,8 +290,8 @@ fn patch() -> impl Strategy<Value = Patch> {
         (0..3).prop_map(Patch::Scale),
         any::<bool>().prop_map(Patch::Unschedulable),
         prop::collection::vec(word(), 0..3).prop_map(Patch::RemoveFinalizers),
-        (word(), any::<bool>()).prop_map(|(reason, is)| {
-            let status = if is { "True" } else { "False" };
+        (word(), any::<bool>()).prop_map(|(reason, flag)| {
+            let status = if flag { "True" } else { "False" };
             Patch::Conditions(vec![read(
                 json!({"type": "Ready", "status": status, "reason": reason.as_str()}),
             )])
@@ -310,7 +317,7 @@ fn read<T: serde::de::DeserializeOwned>(json: Value) -> T {
     serde_json::from_value(json).expect("the form of the API")
 }
 
-/// A call that changes an object without bringing one.
+/// A patch, delete or evict call.
 fn change() -> impl Strategy<Value = (String, ApiCall)> {
     let call = (word(), patch(), prop::option::of(0i64..2), 0..3).prop_map(
         |(name, patch, grace_period_seconds, which)| {
@@ -330,52 +337,52 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn another_value_in_any_field_is_another_digest(
+    fn changing_any_field_changes_the_digest(
         which in any::<Index>(), changes in prop::collection::vec(any::<(Index, Index, u8)>(), 100),
     ) {
-        let mut objects: Vec<Object> = applied().into_iter().map(|(object, _)| object).collect();
+        let mut objects: Vec<Object> = load_manifests().into_iter().map(|(object, _)| object).collect();
         objects.push(Object::from_json(Kind::Pod, running_pod()).expect("a pod"));
         let object = which.get(&objects);
-        let own = of_command(KubectlCommand::Apply(vec![object.clone()]));
-        for (field, at, how) in changes {
-            if let Some((place, other)) = changed(object, field, at, how) {
-                let other = of_command(KubectlCommand::Apply(vec![other]));
-                prop_assert_ne!(own, other, "{} {}: {}", object.kind(), object.key(), place);
+        let digest = command_digest(KubectlCommand::Apply(vec![object.clone()]));
+        for (field, at, mutation) in changes {
+            if let Some((pointer, other)) = mutate_object(object, field, at, mutation) {
+                let other = command_digest(KubectlCommand::Apply(vec![other]));
+                prop_assert_ne!(digest, other, "{} {}: {}", object.kind(), object.key(), pointer);
             }
         }
     }
 
     #[test]
-    fn another_command_is_another_digest(one in command(), other in command()) {
-        prop_assert_eq!(one == other, of_command(one) == of_command(other));
+    fn different_commands_have_different_digests(first in command(), other in command()) {
+        prop_assert_eq!(first == other, command_digest(first) == command_digest(other));
     }
 
     #[test]
-    fn another_change_is_another_digest(one in change(), other in change()) {
-        let same = one.0 == other.0;
-        let [one, other] = [one, other].map(|(_, call)| {
+    fn different_calls_have_different_digests(first in change(), other in change()) {
+        let same = first.0 == other.0;
+        let [first, other] = [first, other].map(|(_, call)| {
             let request = prova::wire::api::ApiRequest { id: 1, user: ADMIN.into(), login: None, call, spelled: None };
             let mut digest = Digest::default();
             ApiServerIn::Request(Box::new(request)).digest(&mut digest);
             digest
         });
-        prop_assert_eq!(same, one == other);
+        prop_assert_eq!(same, first == other);
     }
 }
 
 #[test]
-fn a_stored_object_with_another_value_is_another_run() {
-    let stage = with_account();
-    let objects = applied();
+fn changing_a_stored_value_changes_the_run_digest() {
+    let harness = with_account();
+    let objects = load_manifests();
     let mut maps =
-        objects.iter().map(|(object, _)| object).filter(|it| it.kind() == Kind::ConfigMap);
+        objects.iter().map(|(object, _)| object).filter(|object| object.kind() == Kind::ConfigMap);
     let map = maps.next().cloned().expect("a ConfigMap");
-    let own = of_play(&stage, map.clone());
-    assert_eq!(of_play(&stage, map.clone()), own);
+    let digest = run_digest(&harness, map.clone());
+    assert_eq!(run_digest(&harness, map.clone()), digest);
     let mut json = map.to_json();
     for value in json["data"].as_object_mut().expect("values").values_mut() {
         *value = json!("another");
     }
     let other = Object::from_json(Kind::ConfigMap, json).expect("a ConfigMap");
-    assert_ne!(of_play(&stage, other), own);
+    assert_ne!(run_digest(&harness, other), digest);
 }

@@ -1,10 +1,10 @@
-//! Custom resources: the server holds them to what their definition says.
+//! Validation of custom resources against their CRD.
 
 use prova::api::{Kind, Object, ObjectKey};
 use prova::wire::api::{ApiCall, Patch};
 use serde_json::{Value, json};
 
-use super::{ADMIN, begin, code};
+use super::{ADMIN, code, start_cluster};
 
 fn shop(name: &str, spec: Value) -> ApiCall {
     let json = json!({"metadata": {"name": name, "namespace": "default"}, "spec": spec});
@@ -13,9 +13,9 @@ fn shop(name: &str, spec: Value) -> ApiCall {
 }
 
 #[test]
-fn a_custom_resource_is_held_to_its_definition() {
-    let mut stage = begin(1, 1);
-    let mut ask = |call: ApiCall| code(stage.call((0, 0), ADMIN, call));
+fn custom_resource_is_validated_against_its_crd() {
+    let mut harness = start_cluster(1, 1);
+    let mut send = |call: ApiCall| code(harness.call((0, 0), ADMIN, call));
     let definition = json!({"metadata": {"name": "shops.example.com"}, "spec": {"group": "example.com",
         "scope": "Namespaced", "names": {"kind": "Shop", "plural": "shops"}, "versions": [
             {"name": "v1", "served": true, "storage": true, "schema": {"openAPIV3Schema": {
@@ -24,16 +24,16 @@ fn a_custom_resource_is_held_to_its_definition() {
                     "properties": {"least": {"type": "integer", "default": 1},
                         "most": {"type": "integer", "maximum": 10}}}}}}}]}});
     let object = Object::from_json(Kind::CustomResourceDefinition, definition);
-    assert_eq!(ask(ApiCall::Create { object: object.expect("a definition") }), 200);
-    assert_eq!(ask(shop("good", json!({"most": 3}))), 200);
-    assert_eq!(ask(shop("upside-down", json!({"least": 5, "most": 3}))), 422);
-    assert_eq!(ask(shop("large", json!({"most": 30}))), 422);
-    assert_eq!(ask(shop("typo", json!({"mots": 3, "most": 3}))), 400);
+    assert_eq!(send(ApiCall::Create { object: object.expect("a definition") }), 200);
+    assert_eq!(send(shop("good", json!({"most": 3}))), 200);
+    assert_eq!(send(shop("upside-down", json!({"least": 5, "most": 3}))), 422);
+    assert_eq!(send(shop("large", json!({"most": 30}))), 422);
+    assert_eq!(send(shop("typo", json!({"mots": 3, "most": 3}))), 400);
     let mut change = |spec: Value| {
         let (kind, key) =
             (Kind::in_version("example.com/v1", "Shop"), ObjectKey::new("default", "good"));
         let patch = Box::new(Patch::Merge(json!({"spec": spec})));
-        ask(ApiCall::Patch { kind, key, patch })
+        send(ApiCall::Patch { kind, key, patch })
     };
     assert_eq!(change(json!({"most": 0})), 422);
     assert_eq!(change(json!({"most": 5})), 200);
@@ -41,8 +41,8 @@ fn a_custom_resource_is_held_to_its_definition() {
 
 #[test]
 fn each_version_has_its_own_schema() {
-    let mut stage = begin(1, 1);
-    let mut ask = |call: ApiCall| code(stage.call((0, 0), ADMIN, call));
+    let mut harness = start_cluster(1, 1);
+    let mut send = |call: ApiCall| code(harness.call((0, 0), ADMIN, call));
     let version = |name: &str, field: &str| {
         json!({"name": name, "served": name != "v1alpha1", "storage": name == "v1",
             "schema": {"openAPIV3Schema": {"type": "object", "required": ["status"], "properties": {
@@ -53,7 +53,7 @@ fn each_version_has_its_own_schema() {
         "scope": "Namespaced", "names": {"kind": "Shop", "plural": "shops"}, "versions": [
             version("v1alpha1", "old"), version("v1", "size"), version("v1beta1", "length")]}});
     let object = Object::from_json(Kind::CustomResourceDefinition, definition);
-    assert_eq!(ask(ApiCall::Create { object: object.expect("a definition") }), 200);
+    assert_eq!(send(ApiCall::Create { object: object.expect("a definition") }), 200);
     let shop = |version: &str, field: &str, status: Value| {
         let json = json!({"metadata": {"name": format!("{version}-{field}"), "namespace": "default"},
             "spec": {field: 1}, "status": status});
@@ -61,12 +61,12 @@ fn each_version_has_its_own_schema() {
         ApiCall::Create { object: Object::from_json(kind, json).expect("an object") }
     };
     let open = json!({"phase": "Open"});
-    assert_eq!(ask(shop("v1", "size", open.clone())), 200);
-    assert_eq!(ask(shop("v1", "length", open.clone())), 400);
-    assert_eq!(ask(shop("v1beta1", "length", open.clone())), 200);
-    assert_eq!(ask(shop("v1beta1", "size", open.clone())), 400);
-    // Nobody serves it.
-    assert_eq!(ask(shop("v1alpha1", "old", open)), 404);
-    // The status has no door of its own, so that it comes with the rest.
-    assert_eq!(ask(shop("v1", "size", json!({"phase": 1}))), 422);
+    assert_eq!(send(shop("v1", "size", open.clone())), 200);
+    assert_eq!(send(shop("v1", "length", open.clone())), 400);
+    assert_eq!(send(shop("v1beta1", "length", open.clone())), 200);
+    assert_eq!(send(shop("v1beta1", "size", open.clone())), 400);
+    // This version is not served.
+    assert_eq!(send(shop("v1alpha1", "old", open)), 404);
+    // There is no status subresource, so the status is validated with the object.
+    assert_eq!(send(shop("v1", "size", json!({"phase": 1}))), 422);
 }

@@ -1,14 +1,14 @@
-//! The API server, told as dialogues: `tests/dialogues/apiserver/*.txt`.
+//! Data-driven API server tests: `tests/dialogues/apiserver/*.txt`.
 //!
-//! One member of etcd, one server, clients that type what kubectl would send. An answer is one
-//! line: code, object, version, and the fields that were asked for by JSON pointer.
+//! One etcd member and one server. Each command is a request as kubectl would send it. Each response shows
+//! the code, object, version and the fields selected by JSON pointer.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::dialogue;
-use super::harness::{Stage, describe};
+use super::harness::{ApiServerHarness, describe};
 use prova::api::{Kind, LabelSelector, Object, ObjectKey, Uid};
 use prova::apiserver::Config;
 use prova::kernel::Span;
@@ -18,37 +18,36 @@ use prova::wire::api::{
 };
 use serde_json::{Value, json};
 
-/// One dialogue's partner.
-struct Partner {
-    stage: Stage,
+struct DialogueState {
+    harness: ApiServerHarness,
     user: String,
     /// The last seen state of each object, for updates.
-    seen: BTreeMap<(Kind, ObjectKey), Object>,
+    last_seen: BTreeMap<(Kind, ObjectKey), Object>,
 }
 
-/// The words of a command: `name=value` ones, JSON (from the first brace on), and plain ones.
-struct Words<'a> {
-    plain: Vec<&'a str>,
+/// A command's arguments: `name=value` pairs, JSON (from the first brace on) and positional ones.
+struct CommandArgs<'a> {
+    positional: Vec<&'a str>,
     named: BTreeMap<&'a str, &'a str>,
     json: Value,
 }
 
-impl<'a> Words<'a> {
-    fn of(line: &'a str) -> Self {
-        let (words, json) = line.split_at(line.find('{').unwrap_or(line.len()));
+impl<'a> CommandArgs<'a> {
+    fn parse(line: &'a str) -> Self {
+        let (args, json) = line.split_at(line.find('{').unwrap_or(line.len()));
         let json = serde_json::from_str(json).unwrap_or_else(|_| json!({}));
-        let (named, plain): (Vec<&str>, Vec<&str>) =
-            words.split_whitespace().partition(|word| word.contains('='));
+        let (named, positional): (Vec<&str>, Vec<&str>) =
+            args.split_whitespace().partition(|word| word.contains('='));
         let named = named.into_iter().filter_map(|word| word.split_once('=')).collect();
-        Words { plain, named, json }
+        CommandArgs { positional, named, json }
     }
 
     fn kind(&self) -> Kind {
-        self.plain[1].parse().expect("a kind")
+        self.positional[1].parse().expect("a kind")
     }
 
     fn key(&self) -> ObjectKey {
-        key(self.plain[2])
+        key(self.positional[2])
     }
 }
 
@@ -60,109 +59,111 @@ fn key(text: &str) -> ObjectKey {
 }
 
 #[test]
-fn dialogues_with_an_api_server() {
+fn api_server_responses_match_the_transcripts() {
     let begin = || {
-        let mut stage = Stage::new(1, 1, &Config::default());
-        stage.settle();
-        stage.open(0, 0);
-        Partner { stage, user: "kubernetes-admin".to_owned(), seen: BTreeMap::new() }
+        let mut harness = ApiServerHarness::new(1, 1, &Config::default());
+        harness.wait_until_ready();
+        harness.open(0, 0);
+        DialogueState { harness, user: "kubernetes-admin".to_owned(), last_seen: BTreeMap::new() }
     };
-    dialogue::hold("apiserver", begin, answer);
+    dialogue::run_dialogues("apiserver", begin, execute);
 }
 
-/// Refusals, word for word as Kubernetes words them; each names its source.
+/// The error messages match Kubernetes exactly; each cites its source.
 #[test]
-fn refusals_of_an_api_server() {
+fn api_server_errors_match_kubernetes() {
     let begin = || {
         let deny = Some("no image may be called latest".into());
         let denies = WebhookResponseSpec { deny, ..WebhookResponseSpec::default() };
         let slow =
             WebhookResponseSpec { latency: Some(Span::secs(3)), ..WebhookResponseSpec::default() };
-        let said = [("deny.shop.example".into(), denies), ("slow.shop.example".into(), slow)];
+        let webhooks = [("deny.shop.example".into(), denies), ("slow.shop.example".into(), slow)];
         let mut access = Config::default().access;
         access.anonymous = false;
         let config = Config {
             access,
             registrations: true,
-            webhooks: Arc::new(said.into_iter().collect()),
-            // One seat for writes, so that two are a crowd.
+            webhooks: Arc::new(webhooks.into_iter().collect()),
+            // Allow one write in flight, so that a second one exceeds the limit.
             priority_and_fairness: false,
             max_mutating_requests_inflight: 1,
             ..Config::default()
         };
-        let mut stage = Stage::new(1, 1, &config);
-        stage.settle();
-        stage.open(0, 0);
-        Partner { stage, user: "kubernetes-admin".to_owned(), seen: BTreeMap::new() }
+        let mut harness = ApiServerHarness::new(1, 1, &config);
+        harness.wait_until_ready();
+        harness.open(0, 0);
+        DialogueState { harness, user: "kubernetes-admin".to_owned(), last_seen: BTreeMap::new() }
     };
-    dialogue::hold("refusals", begin, answer);
+    dialogue::run_dialogues("refusals", begin, execute);
 }
 
-fn answer(partner: &mut Partner, line: &str) -> String {
-    let words = Words::of(line);
-    match words.plain[0] {
+fn execute(state: &mut DialogueState, line: &str) -> String {
+    let args = CommandArgs::parse(line);
+    match args.positional[0] {
         "as" => {
-            partner.user = line.trim_start_matches("as ").to_owned();
+            state.user = line.trim_start_matches("as ").to_owned();
             String::new()
         }
         "run" => {
-            partner.stage.stay(0, words.plain[1].parse::<Span>().expect("a time"));
+            state
+                .harness
+                .run_with_keepalive(0, args.positional[1].parse::<Span>().expect("a time"));
             String::new()
         }
         "meanwhile" => {
             let line = line.trim_start_matches("meanwhile");
-            let call = call(partner, &Words::of(line));
-            partner.stage.send((0, 0), &partner.user, call);
+            let call = build_call(state, &CommandArgs::parse(line));
+            state.harness.send((0, 0), &state.user, call);
             String::new()
         }
-        "repeat" => repeat(partner, &words),
+        "repeat" => repeat(state, &args),
         "watch" => {
-            let from = words.named.get("from").map_or(0, |text| text.parse().expect("a number"));
-            let number = words.plain[2].parse().expect("a number");
-            let watch = (number, words.kind(), from);
-            partner.stage.watch((0, 0), &partner.user.clone(), watch, scope(&words));
-            heard(partner)
+            let from = args.named.get("from").map_or(0, |text| text.parse().expect("a number"));
+            let number = args.positional[2].parse().expect("a number");
+            let watch = (number, args.kind(), from);
+            state.harness.watch((0, 0), &state.user.clone(), watch, scope(&args));
+            format_watch_events(state)
         }
         "heard" => {
-            partner.stage.run(Span::millis(100));
-            heard(partner)
+            state.harness.run(Span::millis(100));
+            format_watch_events(state)
         }
         _ => {
-            let call = call(partner, &words);
-            let user = partner.user.clone();
-            let result = partner
-                .stage
+            let call = build_call(state, &args);
+            let user = state.user.clone();
+            let result = state
+                .harness
                 .call((0, 0), &user, call)
                 .unwrap_or_else(|| panic!("no answer to {line}"));
-            tell(partner, &words, result)
+            format_result(state, &args, result)
         }
     }
 }
 
-/// `repeat N KIND KEY`: so many changes of one object.
-fn repeat(partner: &mut Partner, words: &Words<'_>) -> String {
-    let (kind, key) = (words.plain[2].parse().expect("a kind"), key(words.plain[3]));
-    for n in 0..words.plain[1].parse().expect("a number") {
+/// `repeat N KIND KEY`: patches one object N times.
+fn repeat(state: &mut DialogueState, args: &CommandArgs<'_>) -> String {
+    let (kind, key) = (args.positional[2].parse().expect("a kind"), key(args.positional[3]));
+    for n in 0..args.positional[1].parse().expect("a number") {
         let patch = Box::new(Patch::Merge(json!({"data": {"n": format!("again {n}")}})));
         let call = ApiCall::Patch { kind, key: key.clone(), patch };
-        let done = partner.stage.call((0, 0), &partner.user, call);
+        let done = state.harness.call((0, 0), &state.user, call);
         assert!(done.is_some_and(|result| result.is_ok()), "a change is made");
     }
     String::new()
 }
 
-fn heard(partner: &mut Partner) -> String {
+fn format_watch_events(state: &mut DialogueState) -> String {
     let mut out = String::new();
-    for event in partner.stage.heard(0) {
+    for event in state.harness.take_watch_events(0) {
         let change = describe(&event.change);
         writeln!(out, "watch {} #{}: {change}", event.watch, event.place).expect("text");
     }
     if out.is_empty() { "nothing\n".to_owned() } else { out }
 }
 
-fn scope(words: &Words<'_>) -> Scope {
-    let named = |name: &str| words.named.get(name).map(|text| (*text).into());
-    let labels = words.named.get("label").and_then(|text| text.split_once(':'));
+fn scope(args: &CommandArgs<'_>) -> Scope {
+    let named = |name: &str| args.named.get(name).map(|text| (*text).into());
+    let labels = args.named.get("label").and_then(|text| text.split_once(':'));
     Scope {
         namespace: named("ns"),
         labels: labels.map(|pair| LabelSelector::of([pair].into_iter().collect())),
@@ -172,58 +173,58 @@ fn scope(words: &Words<'_>) -> Scope {
     }
 }
 
-fn call(partner: &Partner, words: &Words<'_>) -> ApiCall {
-    let kind = words.kind();
-    match words.plain[0] {
-        "list" => return ApiCall::List { kind, scope: scope(words) },
-        "create" => return ApiCall::Create { object: made(words) },
+fn build_call(state: &DialogueState, args: &CommandArgs<'_>) -> ApiCall {
+    let kind = args.kind();
+    match args.positional[0] {
+        "list" => return ApiCall::List { kind, scope: scope(args) },
+        "create" => return ApiCall::Create { object: build_object(args) },
         _ => {}
     }
-    let key = words.key();
-    match words.plain[0] {
+    let key = args.key();
+    match args.positional[0] {
         "get" => ApiCall::Get { kind, key },
-        "patch" => ApiCall::Patch { kind, key, patch: Box::new(Patch::Merge(words.json.clone())) },
+        "patch" => ApiCall::Patch { kind, key, patch: Box::new(Patch::Merge(args.json.clone())) },
         "unfinalize" => {
-            let done = words.plain[3..].iter().map(|text| (*text).into()).collect();
+            let done = args.positional[3..].iter().map(|text| (*text).into()).collect();
             ApiCall::Patch { kind, key, patch: Box::new(Patch::RemoveFinalizers(done)) }
         }
         "scale" => {
-            let replicas = words.plain[3].parse().expect("a number");
+            let replicas = args.positional[3].parse().expect("a number");
             ApiCall::Patch { kind, key, patch: Box::new(Patch::Scale(replicas)) }
         }
-        "update" => updated(partner, words, (kind, key)),
-        "delete" => ApiCall::Delete { kind, key, options: options(words) },
-        "evict" => ApiCall::Evict { pod: key, options: options(words) },
+        "update" => build_update(state, args, (kind, key)),
+        "delete" => ApiCall::Delete { kind, key, options: options(args) },
+        "evict" => ApiCall::Evict { pod: key, options: options(args) },
         "bind" => {
-            let uid = if words.named.contains_key("uid") { Uid::new(1) } else { Uid::new(0) };
-            ApiCall::Bind { pod: key, uid, node: words.plain[3].into() }
+            let uid = if args.named.contains_key("uid") { Uid::new(1) } else { Uid::new(0) };
+            ApiCall::Bind { pod: key, uid, node: args.positional[3].into() }
         }
         other => panic!("unknown command {other}"),
     }
 }
 
 /// The object of a `create`: its key, and the rest as JSON.
-fn made(words: &Words<'_>) -> Object {
-    let mut json = words.json.clone();
+fn build_object(args: &CommandArgs<'_>) -> Object {
+    let mut json = args.json.clone();
     let fields = json.as_object_mut().expect("an object");
     let metadata = fields.entry("metadata").or_insert_with(|| json!({}));
-    let ObjectKey { namespace, name } = words.key();
+    let ObjectKey { namespace, name } = args.key();
     metadata["namespace"] = json!(namespace.as_str());
     metadata["name"] = json!(name.as_str());
-    Object::from_json(words.kind(), json).expect("an object of its kind")
+    Object::from_json(args.kind(), json).expect("an object of its kind")
 }
 
 /// An `update` changes the object as it was last seen, so that it can be stale.
-fn updated(partner: &Partner, words: &Words<'_>, place: (Kind, ObjectKey)) -> ApiCall {
-    let mut json = partner.seen[&place].to_json();
-    merge(&mut json, &words.json);
-    let part = match words.named.get("part").copied() {
+fn build_update(state: &DialogueState, args: &CommandArgs<'_>, id: (Kind, ObjectKey)) -> ApiCall {
+    let mut json = state.last_seen[&id].to_json();
+    merge(&mut json, &args.json);
+    let part = match args.named.get("part").copied() {
         Some("status") => ObjectPart::Status,
         Some("scale") => ObjectPart::Scale,
         Some("finalize") => ObjectPart::Finalize,
         _ => ObjectPart::Main,
     };
-    ApiCall::Update { object: Object::from_json(place.0, json).expect("an object"), part }
+    ApiCall::Update { object: Object::from_json(id.0, json).expect("an object"), part }
 }
 
 fn merge(target: &mut Value, change: &Value) {
@@ -237,11 +238,11 @@ fn merge(target: &mut Value, change: &Value) {
     }
 }
 
-fn options(words: &Words<'_>) -> DeleteOptions {
+fn options(args: &CommandArgs<'_>) -> DeleteOptions {
     DeleteOptions {
-        grace_period_seconds: words.named.get("grace").and_then(|text| text.parse().ok()),
-        uid: words.named.get("uid").map(|_| Uid::new(1)),
-        propagation: match words.named.get("propagation").copied() {
+        grace_period_seconds: args.named.get("grace").and_then(|text| text.parse().ok()),
+        uid: args.named.get("uid").map(|_| Uid::new(1)),
+        propagation: match args.named.get("propagation").copied() {
             Some("foreground") => Propagation::Foreground,
             Some("orphan") => Propagation::Orphan,
             _ => Propagation::Background,
@@ -249,7 +250,11 @@ fn options(words: &Words<'_>) -> DeleteOptions {
     }
 }
 
-fn tell(partner: &mut Partner, words: &Words<'_>, result: Result<ApiOk, Status>) -> String {
+fn format_result(
+    state: &mut DialogueState,
+    args: &CommandArgs<'_>,
+    result: Result<ApiOk, Status>,
+) -> String {
     match result {
         Err(status) => {
             format!("{} {:?}: {}\n", status.reason.code(), status.reason, status.message)
@@ -258,15 +263,15 @@ fn tell(partner: &mut Partner, words: &Words<'_>, result: Result<ApiOk, Status>)
         Ok(ApiOk::List { items, version }) => {
             let mut out = format!("200 version={version}\n");
             for object in items.iter() {
-                writeln!(out, "  {}", line(object)).expect("text");
+                writeln!(out, "  {}", format_object(object)).expect("text");
             }
             out
         }
         Ok(ApiOk::Object(object)) => {
-            partner.seen.insert((object.kind(), object.key()), object.clone());
-            let mut out = format!("200 {}\n", line(&object));
+            state.last_seen.insert((object.kind(), object.key()), object.clone());
+            let mut out = format!("200 {}\n", format_object(&object));
             let json = object.to_json();
-            for pointer in words.plain.iter().filter(|word| word.starts_with('/')) {
+            for pointer in args.positional.iter().filter(|word| word.starts_with('/')) {
                 let value = json.pointer(pointer).unwrap_or(&Value::Null);
                 writeln!(out, "  {pointer} = {value}").expect("text");
             }
@@ -275,7 +280,7 @@ fn tell(partner: &mut Partner, words: &Words<'_>, result: Result<ApiOk, Status>)
     }
 }
 
-fn line(object: &Object) -> String {
+fn format_object(object: &Object) -> String {
     let meta = object.meta();
     let mut line = format!("{} {} v={}", object.kind(), object.key(), meta.resource_version);
     if meta.generation > 0 {

@@ -1,4 +1,4 @@
-//! A small stage for API servers: members of etcd, servers, the balancer, some clients.
+//! A test harness with etcd members, API servers, a load balancer and clients.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -19,92 +19,91 @@ use prova::wire::apiserver_messages::ApiServerIn;
 use prova::wire::etcd::{EtcdIn, EtcdReply};
 use prova::wire::{Msg, Note};
 
-/// How many clients there are.
 const CLIENTS: usize = 3;
 
 /// All actors. Slots: members, then servers, then the balancer, then clients.
 #[derive(Clone)]
-pub(crate) struct Theatre {
+pub(crate) struct TestWorld {
     pub(crate) members: Vec<Member>,
     pub(crate) servers: Vec<ApiServer>,
     pub(crate) balancer: ApiLoadBalancer,
-    /// The actor that each client talks to next.
+    /// The destination of each client's next message.
     targets: Vec<Slot>,
-    /// What each client has got, with the sender.
-    pub(crate) mail: Vec<VecDeque<(Slot, ApiReply)>>,
+    /// The replies that each client has received, with their senders.
+    pub(crate) inbox: Vec<VecDeque<(Slot, ApiReply)>>,
 }
 
-impl Theatre {
+impl TestWorld {
     fn first_server(&self) -> usize {
         self.members.len()
     }
 
-    fn balancer_place(&self) -> usize {
+    fn balancer_index(&self) -> usize {
         self.members.len() + self.servers.len()
     }
 
-    pub(crate) fn server_slot(&self, place: usize) -> Slot {
-        slot(self.first_server() + place)
+    pub(crate) fn server_slot(&self, index: usize) -> Slot {
+        slot(self.first_server() + index)
     }
 
     pub(crate) fn balancer_slot(&self) -> Slot {
-        slot(self.balancer_place())
+        slot(self.balancer_index())
     }
 
-    pub(crate) fn client_slot(&self, place: usize) -> Slot {
-        slot(self.balancer_place() + 1 + place)
+    pub(crate) fn client_slot(&self, index: usize) -> Slot {
+        slot(self.balancer_index() + 1 + index)
     }
 }
 
-fn slot(place: usize) -> Slot {
-    Slot(u32::try_from(place).expect("few actors"))
+fn slot(index: usize) -> Slot {
+    Slot(u32::try_from(index).expect("few actors"))
 }
 
-impl World for Theatre {
+impl World for TestWorld {
     type Msg = Msg;
     type Note = Note;
 
     fn deliver(&mut self, cx: &mut Cx<'_, Msg, Note>, event: Event<Msg>) {
-        let (place, from) = (event.to.slot.index(), event.from.slot);
-        let (servers, balancer) = (self.first_server(), self.balancer_place());
-        if place > balancer {
-            let client = place - balancer - 1;
+        let (index, from) = (event.to.slot.index(), event.from.slot);
+        let (servers, balancer) = (self.first_server(), self.balancer_index());
+        if index > balancer {
+            let client = index - balancer - 1;
             if let Msg::Api(reply) = event.msg {
-                self.mail[client].push_back((from, reply));
+                self.inbox[client].push_back((from, reply));
             } else {
-                // What the test wishes to say; the client says it.
+                // The client forwards the message that the test injected.
                 cx.stream(self.targets[client], event.msg);
             }
         } else if let Msg::Etcd(message) = event.msg {
-            self.members[place].handle(cx, from, message);
+            self.members[index].handle(cx, from, message);
         } else if let Msg::ApiServer(message) = event.msg {
-            self.servers[place - servers].handle(cx, from, message);
+            self.servers[index - servers].handle(cx, from, message);
         } else if let Msg::Balancer(message) = event.msg {
             self.balancer.handle(cx, from, message);
         }
     }
 
     fn start(&mut self, cx: &mut Cx<'_, Msg, Note>, slot: Slot, start: StartReason) {
-        let (place, servers) = (slot.index(), self.first_server());
-        if let Some(member) = self.members.get_mut(place) {
+        let (index, servers) = (slot.index(), self.first_server());
+        if let Some(member) = self.members.get_mut(index) {
             member.start(cx, start);
-        } else if let Some(server) = self.servers.get_mut(place - servers) {
+        } else if let Some(server) = self.servers.get_mut(index - servers) {
             server.start(cx, start);
-        } else if place == self.balancer_place() {
+        } else if index == self.balancer_index() {
             self.balancer.start(cx, start);
         }
     }
 
     fn crash(&mut self, slot: Slot) {
-        let (place, servers) = (slot.index(), self.first_server());
-        if let Some(member) = self.members.get_mut(place) {
+        let (index, servers) = (slot.index(), self.first_server());
+        if let Some(member) = self.members.get_mut(index) {
             member.crash();
-        } else if let Some(server) = self.servers.get_mut(place - servers) {
+        } else if let Some(server) = self.servers.get_mut(index - servers) {
             server.crash();
         }
     }
 
-    /// The network of the dead process's host answers.
+    /// The host of a crashed process refuses the connection.
     fn refused(&mut self, cx: &mut Cx<'_, Msg, Note>, event: &Event<Msg>) {
         let (from, dead) = (event.from.slot, event.to.slot);
         let answer: Msg = match &event.msg {
@@ -122,66 +121,64 @@ impl World for Theatre {
     }
 }
 
-/// Keeps the notes that a test wants to look at.
+/// Records the notes about API calls.
 #[derive(Clone, Default)]
-pub(crate) struct Ears(pub(crate) Vec<NoteRecord<Note>>);
+pub(crate) struct CallRecorder(pub(crate) Vec<NoteRecord<Note>>);
 
-impl Observer<Theatre> for Ears {
+impl Observer<TestWorld> for CallRecorder {
     fn before(&mut self, _event: &Event<Msg>) {}
-    fn after(&mut self, _world: &Theatre, notes: &mut Vec<NoteRecord<Note>>) {
+    fn after(&mut self, _world: &TestWorld, notes: &mut Vec<NoteRecord<Note>>) {
         let calls = |noted: &NoteRecord<Note>| matches!(noted.note, Note::Call(_));
         self.0.extend(notes.drain(..).filter(calls));
     }
 }
 
-/// The stage.
 #[derive(Clone)]
-pub(crate) struct Stage {
-    pub(crate) sim: Sim<Theatre>,
-    pub(crate) ears: Ears,
+pub(crate) struct ApiServerHarness {
+    pub(crate) sim: Sim<TestWorld>,
+    pub(crate) recorder: CallRecorder,
     pub(crate) sites: Vec<SiteId>,
     next_call: u64,
-    /// How often new watches want to hear of changes at most.
+    /// The rate limit for new watches.
     pub(crate) pace: Option<WatchPace>,
 }
 
-impl Stage {
-    /// So many members and servers, clean links, disks that take 3 ms.
+impl ApiServerHarness {
+    /// Creates a cluster with lossless links and a 3 ms fsync.
     pub(crate) fn new(members: usize, servers: usize, config: &Config) -> Self {
         let etcd = EtcdConfig { fsync: Dist::Constant(Span::millis(3)), ..EtcdConfig::default() };
         let peers: Arc<[Slot]> = (0..members).map(slot).collect();
-        let server_slots: Vec<Slot> = (0..servers).map(|place| slot(members + place)).collect();
+        let server_slots: Vec<Slot> = (0..servers).map(|index| slot(members + index)).collect();
         // Each server prefers a member of its own.
-        let order = |place: usize| {
-            (0..members).map(|step| peers[(place + step) % members]).collect::<Vec<_>>()
+        let order = |index: usize| {
+            (0..members).map(|step| peers[(index + step) % members]).collect::<Vec<_>>()
         };
-        let theatre = Theatre {
+        let world = TestWorld {
             members: (0..members)
-                .map(|place| Member::new(etcd.clone(), peers.clone(), place))
+                .map(|index| Member::new(etcd.clone(), peers.clone(), index))
                 .collect(),
             servers: (0..servers)
-                .map(|place| ApiServer::new(config.clone(), order(place)))
+                .map(|index| ApiServer::new(config.clone(), order(index)))
                 .collect(),
             balancer: ApiLoadBalancer::new(BalancerConfig::default(), &server_slots),
             targets: vec![Slot::OUTSIDE; CLIENTS],
-            mail: vec![VecDeque::new(); CLIENTS],
+            inbox: vec![VecDeque::new(); CLIENTS],
         };
         let actors = members + servers + 1 + CLIENTS;
         let mut links = Links::default();
         let zone = links.add_site(None);
         let cable = LinkSpec::clean(Span::micros(250), Span::ZERO);
         let sites: Vec<SiteId> = (0..actors).map(|_| links.add_site(Some((zone, cable)))).collect();
-        for (place, site) in sites.iter().enumerate() {
-            links.place(slot(place), *site);
+        for (index, site) in sites.iter().enumerate() {
+            links.place(slot(index), *site);
         }
-        let mut sim = Sim::new(theatre, actors, links, 1);
+        let mut sim = Sim::new(world, actors, links, 1);
         sim.observe(prova::kernel::Detail::Full);
         sim.boot();
-        Stage { sim, ears: Ears::default(), sites, next_call: 1, pace: None }
+        ApiServerHarness { sim, recorder: CallRecorder::default(), sites, next_call: 1, pace: None }
     }
 
-    /// Plays until every server is healthy.
-    pub(crate) fn settle(&mut self) {
+    pub(crate) fn wait_until_ready(&mut self) {
         for _ in 0..400 {
             self.run(Span::millis(50));
             if self.sim.world().servers.iter().all(prova::apiserver::ApiServer::is_ready) {
@@ -193,35 +190,34 @@ impl Stage {
 
     pub(crate) fn run(&mut self, span: Span) {
         let until = self.sim.now() + span;
-        self.sim.run_until(until, &mut self.ears);
+        self.sim.run_until(until, &mut self.recorder);
     }
 
-    /// Plays on while a client keeps its connection to the first server alive.
-    pub(crate) fn stay(&mut self, client: usize, span: Span) {
+    /// Runs for `span` while a client keeps its connection to the first server alive.
+    pub(crate) fn run_with_keepalive(&mut self, client: usize, span: Span) {
         let (end, server) = (self.sim.now() + span, self.sim.world().server_slot(0));
         while self.sim.now() < end {
-            self.say(client, server, ApiServerIn::Ping);
+            self.send_message(client, server, ApiServerIn::Ping);
             self.run(Span::mins(1).min(end.since(self.sim.now())));
         }
     }
 
-    /// A client says something to an actor.
-    pub(crate) fn say(&mut self, client: usize, to: Slot, msg: impl Into<Msg>) {
-        let speaker = self.sim.world().client_slot(client);
+    pub(crate) fn send_message(&mut self, client: usize, to: Slot, msg: impl Into<Msg>) {
+        let sender = self.sim.world().client_slot(client);
         self.sim.world_mut().targets[client] = to;
-        self.sim.inject(speaker, msg);
+        self.sim.inject(sender, msg);
         self.run(Span::ZERO);
     }
 
     /// A client connects to a server.
     pub(crate) fn open(&mut self, client: usize, server: usize) {
         let to = self.sim.world().server_slot(server);
-        self.say(client, to, ApiServerIn::Open);
+        self.send_message(client, to, ApiServerIn::Open);
         let opened = self.wait(client, |_, reply| matches!(reply, ApiReply::Opened).then_some(()));
         assert!(opened.is_some(), "a server opens a connection");
     }
 
-    /// Sends a call; its number.
+    /// Sends a call and returns its id.
     pub(crate) fn send(
         &mut self,
         (client, server): (usize, usize),
@@ -232,7 +228,7 @@ impl Stage {
         self.next_call += 1;
         let to = self.sim.world().server_slot(server);
         let request = ApiRequest { id, user: user.into(), login: None, call, spelled: None };
-        self.say(client, to, ApiServerIn::Request(Box::new(request)));
+        self.send_message(client, to, ApiServerIn::Request(Box::new(request)));
         id
     }
 
@@ -250,31 +246,29 @@ impl Stage {
         })
     }
 
-    /// Plays until the client has got what `want` recognises; takes it out.
+    /// Runs until the client receives a reply that `matcher` accepts, and removes that reply.
     pub(crate) fn wait<T>(
         &mut self,
         client: usize,
-        want: impl Fn(Slot, &ApiReply) -> Option<T>,
+        matcher: impl Fn(Slot, &ApiReply) -> Option<T>,
     ) -> Option<T> {
         let end = self.sim.now() + Span::secs(70);
         while self.sim.now() < end {
-            let mail = &mut self.sim.world_mut().mail[client];
-            let found = mail
-                .iter()
-                .enumerate()
-                .find_map(|(place, (from, reply))| want(*from, reply).map(|it| (place, it)));
-            if let Some((place, it)) = found {
-                mail.remove(place);
-                return Some(it);
+            let inbox = &mut self.sim.world_mut().inbox[client];
+            let found = inbox.iter().enumerate().find_map(|(index, (from, reply))| {
+                matcher(*from, reply).map(|value| (index, value))
+            });
+            if let Some((index, value)) = found {
+                inbox.remove(index);
+                return Some(value);
             }
-            if !self.sim.step(&mut self.ears) {
+            if !self.sim.step(&mut self.recorder) {
                 return None;
             }
         }
         None
     }
 
-    /// A client watches.
     pub(crate) fn watch(
         &mut self,
         (client, server): (usize, usize),
@@ -292,36 +286,35 @@ impl Stage {
             from,
             pace: self.pace,
         };
-        self.say(client, to, ApiServerIn::Watch(Box::new(start)));
+        self.send_message(client, to, ApiServerIn::Watch(Box::new(start)));
         self.run(Span::millis(20));
     }
 
-    /// What a client has heard on its watches.
-    pub(crate) fn heard(&mut self, client: usize) -> Vec<WatchEvent> {
-        let mail = &mut self.sim.world_mut().mail[client];
-        let all = std::mem::take(mail);
-        let mut heard = Vec::new();
+    pub(crate) fn take_watch_events(&mut self, client: usize) -> Vec<WatchEvent> {
+        let inbox = &mut self.sim.world_mut().inbox[client];
+        let all = std::mem::take(inbox);
+        let mut events = Vec::new();
         for (from, reply) in all {
             if let ApiReply::Watch(event) = reply {
-                heard.push(event)
+                events.push(event)
             } else {
-                mail.push_back((from, reply))
+                inbox.push_back((from, reply))
             }
         }
-        heard
+        events
     }
 }
 
-/// One change in a line.
+/// Formats a change as one line.
 pub(crate) fn describe(change: &WatchChange) -> String {
     let object = |word: &str, object: &Object| {
         let meta = object.meta();
         format!("{word} {} {} v={}", object.kind(), object.key(), meta.resource_version)
     };
     match change {
-        WatchChange::Added(it) => object("ADDED", it),
-        WatchChange::Modified(it) => object("MODIFIED", it),
-        WatchChange::Deleted(it) => object("DELETED", it),
+        WatchChange::Added(value) => object("ADDED", value),
+        WatchChange::Modified(value) => object("MODIFIED", value),
+        WatchChange::Deleted(value) => object("DELETED", value),
         WatchChange::Several(all) => all.iter().map(describe).collect::<Vec<_>>().join(", "),
         WatchChange::Bookmark(version) => format!("BOOKMARK v={version}"),
         WatchChange::Expired => "EXPIRED".to_owned(),

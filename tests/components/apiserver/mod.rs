@@ -1,4 +1,4 @@
-//! API servers on real members of etcd: failures, races, overload, and the law of watches.
+//! API servers on simulated etcd members: failures, races, overload and watch consistency.
 
 #![expect(clippy::wildcard_enum_match_arm, reason = "a test looks for one variant")]
 
@@ -11,7 +11,7 @@ mod rbac;
 
 use std::collections::BTreeMap;
 
-use harness::{Stage, describe};
+use harness::{ApiServerHarness, describe};
 use proptest::prelude::*;
 use prova::api::{ConfigMap, Kind, Object, ObjectKey, ObjectMeta, Pod, Uid};
 use prova::apiserver::Config;
@@ -26,22 +26,22 @@ use prova::wire::apiserver_messages::ApiServerIn;
 
 const ADMIN: &str = "kubernetes-admin";
 
-fn begin(members: usize, servers: usize) -> Stage {
-    let mut stage = Stage::new(members, servers, &Config::default());
-    stage.settle();
+fn start_cluster(members: usize, servers: usize) -> ApiServerHarness {
+    let mut harness = ApiServerHarness::new(members, servers, &Config::default());
+    harness.wait_until_ready();
     for server in 0..servers {
-        stage.open(server, server);
+        harness.open(server, server);
     }
-    stage
+    harness
 }
 
-fn map(name: &str) -> Object {
+fn config_map(name: &str) -> Object {
     let metadata = ObjectMeta::named("default", name);
     ConfigMap { metadata, ..ConfigMap::default() }.into()
 }
 
 fn create(name: &str) -> ApiCall {
-    ApiCall::Create { object: map(name) }
+    ApiCall::Create { object: config_map(name) }
 }
 
 fn annotate(name: &str, value: &str) -> ApiCall {
@@ -58,204 +58,205 @@ fn code(result: Option<Result<ApiOk, prova::wire::api::Status>>) -> u16 {
     }
 }
 
-fn list(stage: &mut Stage, server: usize, kind: Kind) -> (Vec<Object>, u64) {
+fn list(harness: &mut ApiServerHarness, server: usize, kind: Kind) -> (Vec<Object>, u64) {
     let call = ApiCall::List { kind, scope: Scope::default() };
-    match stage.call((server, server), ADMIN, call) {
+    match harness.call((server, server), ADMIN, call) {
         Some(Ok(ApiOk::List { items, version })) => (items.to_vec(), version),
         other => panic!("no list: {other:?}"),
     }
 }
 
 #[test]
-fn one_of_two_servers_wins_and_both_know_it() {
-    let mut stage = begin(1, 2);
-    let first = stage.send((0, 0), ADMIN, create("a"));
-    let second = stage.send((1, 1), ADMIN, create("a"));
-    let answer = |stage: &mut Stage, client: usize, id: u64| {
-        stage.wait(client, |_, reply| match reply {
+fn concurrent_create_succeeds_on_exactly_one_server() {
+    let mut harness = start_cluster(1, 2);
+    let first = harness.send((0, 0), ADMIN, create("a"));
+    let second = harness.send((1, 1), ADMIN, create("a"));
+    let answer = |harness: &mut ApiServerHarness, client: usize, id: u64| {
+        harness.wait(client, |_, reply| match reply {
             ApiReply::Response(response) if response.id == id => Some(response.result.is_ok()),
             _ => None,
         })
     };
-    let won = [answer(&mut stage, 0, first), answer(&mut stage, 1, second)];
-    assert_eq!(won.iter().filter(|it| **it == Some(true)).count(), 1, "{won:?}");
-    assert_eq!(code(stage.call((1, 1), ADMIN, annotate("a", "x"))), 200);
+    let won = [answer(&mut harness, 0, first), answer(&mut harness, 1, second)];
+    assert_eq!(won.iter().filter(|result| **result == Some(true)).count(), 1, "{won:?}");
+    assert_eq!(code(harness.call((1, 1), ADMIN, annotate("a", "x"))), 200);
 }
 
 #[test]
-fn a_person_reads_what_was_written_through_another_server() {
-    let mut stage = begin(3, 2);
+fn user_reads_are_consistent_across_servers() {
+    let mut harness = start_cluster(3, 2);
     for round in 0..20 {
         let name = format!("a{round}");
-        assert_eq!(code(stage.call((0, 0), ADMIN, create(&name))), 200);
-        let (items, _) = list(&mut stage, 1, Kind::ConfigMap);
+        assert_eq!(code(harness.call((0, 0), ADMIN, create(&name))), 200);
+        let (items, _) = list(&mut harness, 1, Kind::ConfigMap);
         assert!(items.iter().any(|object| object.meta().name == name), "round {round}");
     }
 }
 
 #[test]
-fn a_watch_survives_the_death_of_the_preferred_member() {
-    let mut stage = begin(3, 1);
-    let (_, version) = list(&mut stage, 0, Kind::ConfigMap);
-    stage.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), Scope::default());
-    assert_eq!(code(stage.call((0, 0), ADMIN, create("before"))), 200);
-    stage.sim.crash(Slot(0));
-    let mut made = 0;
+fn watch_survives_a_crash_of_the_preferred_member() {
+    let mut harness = start_cluster(3, 1);
+    let (_, version) = list(&mut harness, 0, Kind::ConfigMap);
+    harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), Scope::default());
+    assert_eq!(code(harness.call((0, 0), ADMIN, create("before"))), 200);
+    harness.sim.crash(Slot(0));
+    let mut created = 0;
     for round in 0..40 {
-        let result = stage.call((0, 0), ADMIN, create(&format!("after-{round}")));
-        made += usize::from(code(result) == 200);
-        stage.stay(0, Span::millis(250));
+        let result = harness.call((0, 0), ADMIN, create(&format!("after-{round}")));
+        created += usize::from(code(result) == 200);
+        harness.run_with_keepalive(0, Span::millis(250));
     }
-    assert!(made > 20, "the next members serve: {made}");
-    let (items, _) = list(&mut stage, 0, Kind::ConfigMap);
-    let heard = stage.heard(0);
-    let places: Vec<u32> = heard.iter().map(|event| event.place).collect();
+    assert!(created > 20, "the next members serve: {created}");
+    let (items, _) = list(&mut harness, 0, Kind::ConfigMap);
+    let events = harness.take_watch_events(0);
+    let sequence: Vec<u32> = events.iter().map(|event| event.place).collect();
     assert!(
-        places.iter().copied().eq((0..).take(items.len())),
-        "no gap, nothing twice: {places:?}"
+        sequence.iter().copied().eq((0..).take(items.len())),
+        "no gap, nothing twice: {sequence:?}"
     );
 }
 
 #[test]
-fn a_silent_member_costs_one_time_out_and_is_left() {
-    let mut stage = begin(3, 1);
-    let (member, server) = (stage.sites[0], stage.sites[3]);
-    stage.sim.links_mut().cut(&[member], &[server], true);
-    let asked = stage.sim.now();
-    assert_eq!(code(stage.call((0, 0), ADMIN, create("a"))), 504);
-    assert!(stage.sim.now().since(asked) < Span::secs(36));
-    stage.run(Span::secs(1));
-    let result = code(stage.call((0, 0), ADMIN, create("a")));
+fn server_switches_etcd_member_after_one_timeout() {
+    let mut harness = start_cluster(3, 1);
+    let (member, server) = (harness.sites[0], harness.sites[3]);
+    harness.sim.links_mut().cut(&[member], &[server], true);
+    let sent_at = harness.sim.now();
+    assert_eq!(code(harness.call((0, 0), ADMIN, create("a"))), 504);
+    assert!(harness.sim.now().since(sent_at) < Span::secs(36));
+    harness.run(Span::secs(1));
+    let result = code(harness.call((0, 0), ADMIN, create("a")));
     assert!(result == 200 || result == 409, "the write itself may have happened: {result}");
-    let (items, _) = list(&mut stage, 0, Kind::ConfigMap);
+    let (items, _) = list(&mut harness, 0, Kind::ConfigMap);
     assert_eq!(items.len(), 1);
 }
 
-/// What a component reads: straight from the cache.
-fn cached(stage: &mut Stage, server: usize) -> usize {
+/// Counts the ConfigMaps in the watch cache, from which components read.
+fn cached_count(harness: &mut ApiServerHarness, server: usize) -> usize {
     let call = ApiCall::List { kind: Kind::ConfigMap, scope: Scope::default() };
-    match stage.call((server, server), "system:kube-controller-manager", call) {
+    match harness.call((server, server), "system:kube-controller-manager", call) {
         Some(Ok(ApiOk::List { items, .. })) => items.len(),
         other => panic!("no list: {other:?}"),
     }
 }
 
 #[test]
-fn what_a_partition_swallowed_is_made_up_for() {
-    let mut stage = begin(3, 2);
-    let (member, server) = (stage.sites[0], stage.sites[3]);
+fn cache_catches_up_after_a_partition() {
+    let mut harness = start_cluster(3, 2);
+    let (member, server) = (harness.sites[0], harness.sites[3]);
     for (round, seconds) in [1, 3, 8, 20].into_iter().enumerate() {
-        stage.sim.links_mut().cut(&[member], &[server], true);
+        harness.sim.links_mut().cut(&[member], &[server], true);
         for n in 0..5 {
             let name = format!("m{round}-{n}");
-            assert_eq!(code(stage.call((1, 1), ADMIN, create(&name))), 200);
-            stage.run(Span::millis(200));
+            assert_eq!(code(harness.call((1, 1), ADMIN, create(&name))), 200);
+            harness.run(Span::millis(200));
         }
-        stage.stay(0, Span::secs(seconds));
-        stage.sim.links_mut().heal_all();
-        stage.call((1, 1), ADMIN, create(&format!("late-{round}")));
-        stage.stay(0, Span::secs(20));
-        stage.open(0, 0);
-        stage.open(1, 1);
-        assert_eq!(cached(&mut stage, 0), 6 * (round + 1), "round {round}");
+        harness.run_with_keepalive(0, Span::secs(seconds));
+        harness.sim.links_mut().heal_all();
+        harness.call((1, 1), ADMIN, create(&format!("late-{round}")));
+        harness.run_with_keepalive(0, Span::secs(20));
+        harness.open(0, 0);
+        harness.open(1, 1);
+        assert_eq!(cached_count(&mut harness, 0), 6 * (round + 1), "round {round}");
     }
 }
 
 #[test]
-fn a_member_that_restarts_unnoticed_does_not_leave_the_cache_behind() {
-    let mut stage = begin(3, 2);
-    stage.sim.crash(Slot(0));
-    stage.sim.restart(Slot(0));
+fn cache_stays_current_after_an_unnoticed_member_restart() {
+    let mut harness = start_cluster(3, 2);
+    harness.sim.crash(Slot(0));
+    harness.sim.restart(Slot(0));
     for n in 0..5 {
-        assert_eq!(code(stage.call((1, 1), ADMIN, create(&format!("m{n}")))), 200);
+        assert_eq!(code(harness.call((1, 1), ADMIN, create(&format!("m{n}")))), 200);
     }
-    stage.run(Span::secs(10));
-    assert_eq!(cached(&mut stage, 0), 5);
+    harness.run(Span::secs(10));
+    assert_eq!(cached_count(&mut harness, 0), 5);
 }
 
 #[test]
-fn a_lone_dead_member_is_not_hammered() {
-    let mut stage = begin(1, 1);
-    stage.sim.crash(Slot(0));
-    let before = stage.sim.delivered();
-    stage.stay(0, Span::secs(30));
-    let delivered = stage.sim.delivered() - before;
+fn retries_to_a_crashed_member_are_rate_limited() {
+    let mut harness = start_cluster(1, 1);
+    harness.sim.crash(Slot(0));
+    let before = harness.sim.delivered();
+    harness.run_with_keepalive(0, Span::secs(30));
+    let delivered = harness.sim.delivered() - before;
     assert!(delivered < 4_500, "{delivered} deliveries in 30 s");
-    stage.sim.restart(Slot(0));
-    stage.stay(0, Span::secs(10));
-    assert_eq!(code(stage.call((0, 0), ADMIN, create("a"))), 200);
-    stage.run(Span::millis(50));
-    assert_eq!(cached(&mut stage, 0), 1);
+    harness.sim.restart(Slot(0));
+    harness.run_with_keepalive(0, Span::secs(10));
+    assert_eq!(code(harness.call((0, 0), ADMIN, create("a"))), 200);
+    harness.run(Span::millis(50));
+    assert_eq!(cached_count(&mut harness, 0), 1);
 }
 
 #[test]
-fn without_a_quorum_writes_fail_in_time_and_the_balancer_has_nobody() {
-    let mut stage = begin(3, 1);
-    stage.stay(0, Span::secs(3));
-    let balancer = stage.sim.world().balancer_slot();
-    stage.say(1, balancer, BalancerIn::Connect);
-    let connected = |stage: &mut Stage| {
-        stage.wait(1, |_, reply| match reply {
+fn quorum_loss_fails_writes_and_leaves_no_healthy_backend() {
+    let mut harness = start_cluster(3, 1);
+    harness.run_with_keepalive(0, Span::secs(3));
+    let balancer = harness.sim.world().balancer_slot();
+    harness.send_message(1, balancer, BalancerIn::Connect);
+    let connected = |harness: &mut ApiServerHarness| {
+        harness.wait(1, |_, reply| match reply {
             ApiReply::Connected(server) => Some(*server),
             _ => None,
         })
     };
-    assert_eq!(connected(&mut stage), Some(Some(stage.sim.world().server_slot(0))));
-    stage.sim.crash(Slot(1));
-    stage.sim.crash(Slot(2));
-    let asked = stage.sim.now();
-    let result = code(stage.call((0, 0), ADMIN, create("a")));
+    assert_eq!(connected(&mut harness), Some(Some(harness.sim.world().server_slot(0))));
+    harness.sim.crash(Slot(1));
+    harness.sim.crash(Slot(2));
+    let sent_at = harness.sim.now();
+    let result = code(harness.call((0, 0), ADMIN, create("a")));
     assert!([500, 503, 504].contains(&result), "{result}");
-    assert!(stage.sim.now().since(asked) <= Span::secs(61));
-    stage.send((0, 0), ADMIN, create("b"));
-    stage.stay(0, Span::secs(15));
-    stage.say(1, balancer, BalancerIn::Connect);
-    assert_eq!(connected(&mut stage), Some(None));
-    stage.sim.restart(Slot(1));
-    stage.stay(0, Span::secs(60));
-    assert_eq!(code(stage.call((0, 0), ADMIN, create("c"))), 200);
+    assert!(harness.sim.now().since(sent_at) <= Span::secs(61));
+    harness.send((0, 0), ADMIN, create("b"));
+    harness.run_with_keepalive(0, Span::secs(15));
+    harness.send_message(1, balancer, BalancerIn::Connect);
+    assert_eq!(connected(&mut harness), Some(None));
+    harness.sim.restart(Slot(1));
+    harness.run_with_keepalive(0, Span::secs(60));
+    assert_eq!(code(harness.call((0, 0), ADMIN, create("c"))), 200);
 }
 
 #[test]
-fn a_restarted_server_knows_everything_but_its_connections() {
-    let mut stage = begin(1, 1);
-    assert_eq!(code(stage.call((0, 0), ADMIN, create("a"))), 200);
-    let server = stage.sim.world().server_slot(0);
-    stage.sim.crash(server);
-    stage.run(Span::secs(1));
-    stage.sim.restart(server);
-    stage.settle();
-    stage.send((0, 0), ADMIN, create("b"));
-    let refused = stage.wait(0, |_, reply| match reply {
+fn restarted_server_keeps_objects_but_drops_connections() {
+    let mut harness = start_cluster(1, 1);
+    assert_eq!(code(harness.call((0, 0), ADMIN, create("a"))), 200);
+    let server = harness.sim.world().server_slot(0);
+    harness.sim.crash(server);
+    harness.run(Span::secs(1));
+    harness.sim.restart(server);
+    harness.wait_until_ready();
+    harness.send((0, 0), ADMIN, create("b"));
+    let refused = harness.wait(0, |_, reply| match reply {
         ApiReply::Refused(slot) => Some(*slot),
         _ => None,
     });
     assert_eq!(refused, Some(server));
-    stage.open(0, 0);
-    let (items, version) = list(&mut stage, 0, Kind::ConfigMap);
+    harness.open(0, 0);
+    let (items, version) = list(&mut harness, 0, Kind::ConfigMap);
     assert_eq!(items.len(), 1);
-    // Its history begins at its first list.
-    stage.watch((0, 0), ADMIN, (1, Kind::ConfigMap, 1), Scope::default());
-    stage.watch((0, 0), ADMIN, (2, Kind::ConfigMap, version), Scope::default());
-    let heard: Vec<String> = stage.heard(0).iter().map(|it| describe(&it.change)).collect();
-    assert_eq!(heard, ["EXPIRED"]);
+    // The restarted server's watch history begins at its first list.
+    harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, 1), Scope::default());
+    harness.watch((0, 0), ADMIN, (2, Kind::ConfigMap, version), Scope::default());
+    let events: Vec<String> =
+        harness.take_watch_events(0).iter().map(|event| describe(&event.change)).collect();
+    assert_eq!(events, ["EXPIRED"]);
 }
 
 #[test]
-fn a_change_of_a_pod_reaches_the_kubelet_of_its_node_alone() {
-    let mut stage = begin(1, 1);
+fn pod_change_is_sent_only_to_its_kubelet() {
+    let mut harness = start_cluster(1, 1);
     for node in 0..200 {
         let user = format!("system:node:n{node}");
         let field = Some(FieldSelector::NodeName(format!("n{node}").into()));
         let scope = Scope { field, ..Scope::default() };
-        stage.watch((0, 0), &user, (node, Kind::Pod, 10), scope);
+        harness.watch((0, 0), &user, (node, Kind::Pod, 10), scope);
     }
     let json = serde_json::json!({"metadata": {"name": "web", "namespace": "default"},
         "spec": {"containers": [{"name": "c", "image": "nginx"}]}});
     let pod: Pod = serde_json::from_value(json).expect("a pod");
     for _ in 0..5 {
-        stage.call((0, 0), ADMIN, create("filler"));
-        stage.call(
+        harness.call((0, 0), ADMIN, create("filler"));
+        harness.call(
             (0, 0),
             ADMIN,
             ApiCall::Delete {
@@ -265,52 +266,53 @@ fn a_change_of_a_pod_reaches_the_kubelet_of_its_node_alone() {
             },
         );
     }
-    assert_eq!(code(stage.call((0, 0), ADMIN, ApiCall::Create { object: pod.into() })), 200);
+    assert_eq!(code(harness.call((0, 0), ADMIN, ApiCall::Create { object: pod.into() })), 200);
     let key = ObjectKey::new("default", "web");
     let bind = ApiCall::Bind { pod: key, uid: Uid::default(), node: "n7".into() };
-    assert_eq!(code(stage.call((0, 0), ADMIN, bind)), 200);
-    stage.run(Span::millis(100));
-    let heard = stage.heard(0);
-    assert_eq!(heard.len(), 1);
-    assert!(heard[0].watch == 7 && matches!(heard[0].change, WatchChange::Added(_)));
+    assert_eq!(code(harness.call((0, 0), ADMIN, bind)), 200);
+    harness.run(Span::millis(100));
+    let events = harness.take_watch_events(0);
+    assert_eq!(events.len(), 1);
+    assert!(events[0].watch == 7 && matches!(events[0].change, WatchChange::Added(_)));
 }
 
 #[test]
-fn who_asks_for_a_pace_hears_of_many_changes_at_once_and_misses_none() {
-    let mut stage = begin(1, 1);
-    let (_, version) = list(&mut stage, 0, Kind::ConfigMap);
-    stage.pace = Some(WatchPace { period: Span::secs(1), burst: 2 });
-    stage.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), Scope::default());
+fn rate_limited_watch_batches_changes_without_loss() {
+    let mut harness = start_cluster(1, 1);
+    let (_, version) = list(&mut harness, 0, Kind::ConfigMap);
+    harness.pace = Some(WatchPace { period: Span::secs(1), burst: 2 });
+    harness.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), Scope::default());
     for name in ["a", "b", "c", "d"] {
-        stage.call((0, 0), ADMIN, create(name));
+        harness.call((0, 0), ADMIN, create(name));
     }
-    // Who comes while changes wait is told of them at once, and not again.
-    stage.watch((0, 0), ADMIN, (2, Kind::ConfigMap, version), Scope::default());
-    stage.call((0, 0), ADMIN, create("e"));
-    stage.run(Span::secs(2));
-    let heard = stage.heard(0);
+    // A watch that starts while changes are pending receives them immediately, and only once.
+    harness.watch((0, 0), ADMIN, (2, Kind::ConfigMap, version), Scope::default());
+    harness.call((0, 0), ADMIN, create("e"));
+    harness.run(Span::secs(2));
+    let events = harness.take_watch_events(0);
     let by = |watch: u32| {
-        let own = heard.iter().filter(move |event| event.watch == watch);
-        own.map(|event| match &event.change {
-            WatchChange::Several(all) => all.len(),
-            _ => 1,
-        })
-        .collect::<Vec<_>>()
+        let matching = events.iter().filter(move |event| event.watch == watch);
+        matching
+            .map(|event| match &event.change {
+                WatchChange::Several(all) => all.len(),
+                _ => 1,
+            })
+            .collect::<Vec<_>>()
     };
     assert_eq!((by(1), by(2)), (vec![1, 1, 3], vec![1; 5]));
 }
 
 #[test]
 fn too_many_writes_wait_and_then_are_refused() {
-    let mut stage = begin(1, 1);
-    let server = stage.sim.world().server_slot(0);
+    let mut harness = start_cluster(1, 1);
+    let server = harness.sim.world().server_slot(0);
     let total = 7_000;
     for n in 0..total {
-        stage.send((0, 0), ADMIN, create(&format!("m{n}")));
+        harness.send((0, 0), ADMIN, create(&format!("m{n}")));
     }
-    stage.run(Span::secs(20));
+    harness.run(Span::secs(20));
     let mut codes: BTreeMap<u16, usize> = BTreeMap::new();
-    while let Some(code) = stage.wait(0, |_, reply| match reply {
+    while let Some(code) = harness.wait(0, |_, reply| match reply {
         ApiReply::Response(response) => {
             Some(response.result.as_ref().err().map_or(200, |status| status.reason.code()))
         }
@@ -323,8 +325,8 @@ fn too_many_writes_wait_and_then_are_refused() {
     }
     assert_eq!(codes.values().sum::<usize>(), total, "{codes:?}");
     assert!(codes.contains_key(&200) && codes.len() <= 2, "{codes:?}");
-    stage.say(0, server, ApiServerIn::Ping);
-    let tally = stage.wait(0, |_, reply| match reply {
+    harness.send_message(0, server, ApiServerIn::Ping);
+    let tally = harness.wait(0, |_, reply| match reply {
         ApiReply::Pong(tally) => Some(*tally),
         _ => None,
     });
@@ -333,12 +335,12 @@ fn too_many_writes_wait_and_then_are_refused() {
 
 #[test]
 fn observers_see_the_stages_of_a_call() {
-    let mut stage = begin(1, 1);
-    stage.ears.0.clear();
-    stage.call((0, 0), ADMIN, create("a"));
-    stage.call((0, 0), "system:anonymous", create("b"));
-    let calls: Vec<_> = stage
-        .ears
+    let mut harness = start_cluster(1, 1);
+    harness.recorder.0.clear();
+    harness.call((0, 0), ADMIN, create("a"));
+    harness.call((0, 0), "system:anonymous", create("b"));
+    let calls: Vec<_> = harness
+        .recorder
         .0
         .iter()
         .filter_map(|noted| if let Note::Call(call) = &noted.note { Some(call) } else { None })
@@ -348,25 +350,25 @@ fn observers_see_the_stages_of_a_call() {
     let sum: Span = calls[0].stages.iter().map(|(_, span)| *span).sum();
     assert_eq!(sum, calls[0].took);
     assert!(calls[0].version > 0 && calls[0].refused.is_none());
-    assert_eq!(calls[1].refused.as_ref().map(|it| it.0), Some(StatusReason::Forbidden));
+    assert_eq!(calls[1].refused.as_ref().map(|refusal| refusal.0), Some(StatusReason::Forbidden));
 }
 
 #[test]
 fn history_in_etcd_is_compacted_and_objects_stay() {
-    let mut stage = begin(1, 2);
+    let mut harness = start_cluster(1, 2);
     for n in 0..20 {
-        stage.call((0, 0), ADMIN, create(&format!("m{n}")));
+        harness.call((0, 0), ADMIN, create(&format!("m{n}")));
     }
-    stage.stay(0, Span::mins(16));
-    assert!(stage.sim.world().members[0].store().compacted() >= 20);
-    stage.open(0, 0);
-    let (items, _) = list(&mut stage, 0, Kind::ConfigMap);
+    harness.run_with_keepalive(0, Span::mins(16));
+    assert!(harness.sim.world().members[0].store().compacted() >= 20);
+    harness.open(0, 0);
+    let (items, _) = list(&mut harness, 0, Kind::ConfigMap);
     assert_eq!(items.len(), 20);
 }
 
-/// What a client does in the law below.
+/// An operation in the property test below.
 #[derive(Clone, Debug)]
-enum Deed {
+enum Operation {
     Create(u8),
     Change(u8, u8),
     Delete(u8),
@@ -377,66 +379,72 @@ enum Deed {
     Wait(u16),
 }
 
-fn deeds() -> impl Strategy<Value = Vec<Deed>> {
-    let deed = prop_oneof![
-        4 => (0..6_u8).prop_map(Deed::Create),
-        6 => (0..6_u8, any::<u8>()).prop_map(|(name, value)| Deed::Change(name, value)),
-        3 => (0..6_u8).prop_map(Deed::Delete),
-        1 => (0..3_u8).prop_map(Deed::CrashMember),
-        1 => Just(Deed::Restart),
-        1 => (0..3_u8, 3..5_u8, any::<bool>()).prop_map(|(one, two, both)| Deed::Cut(one, two, both)),
-        1 => Just(Deed::Heal),
-        2 => (0..3_000_u16).prop_map(Deed::Wait),
+fn operations() -> impl Strategy<Value = Vec<Operation>> {
+    let operation = prop_oneof![
+        4 => (0..6_u8).prop_map(Operation::Create),
+        6 => (0..6_u8, any::<u8>()).prop_map(|(name, value)| Operation::Change(name, value)),
+        3 => (0..6_u8).prop_map(Operation::Delete),
+        1 => (0..3_u8).prop_map(Operation::CrashMember),
+        1 => Just(Operation::Restart),
+        1 => (0..3_u8, 3..5_u8, any::<bool>()).prop_map(|(from, to, both)| Operation::Cut(from, to, both)),
+        1 => Just(Operation::Heal),
+        2 => (0..3_000_u16).prop_map(Operation::Wait),
     ];
-    prop::collection::vec(deed, 1..60)
+    prop::collection::vec(operation, 1..60)
 }
 
-/// Follows a watch as an informer does; starts again where it must.
+/// Lists and watches like an informer.
 #[derive(Default)]
-struct Follower {
-    known: BTreeMap<ObjectKey, u64>,
+struct TestInformer {
+    versions: BTreeMap<ObjectKey, u64>,
     next: u32,
     number: u32,
 }
 
-impl Follower {
-    fn list_and_watch(&mut self, stage: &mut Stage, server: usize) {
-        let (items, version) = list(stage, server, Kind::ConfigMap);
-        self.known = items.iter().map(|it| (it.key(), it.meta().resource_version)).collect();
+impl TestInformer {
+    fn list_and_watch(&mut self, harness: &mut ApiServerHarness, server: usize) {
+        let (items, version) = list(harness, server, Kind::ConfigMap);
+        self.versions =
+            items.iter().map(|object| (object.key(), object.meta().resource_version)).collect();
         self.number += 1;
         self.next = 0;
         let watch = (self.number, Kind::ConfigMap, version);
-        stage.watch((server, server), ADMIN, watch, Scope::default());
+        harness.watch((server, server), ADMIN, watch, Scope::default());
     }
 
-    /// Takes over what was heard; false when the watch ended.
-    fn follow(&mut self, stage: &mut Stage, server: usize) -> bool {
-        for event in stage.heard(server) {
+    /// Applies the received events. Returns false if the watch has ended.
+    fn process_events(&mut self, harness: &mut ApiServerHarness, server: usize) -> bool {
+        for event in harness.take_watch_events(server) {
             if event.watch != self.number {
                 continue;
             }
             assert_eq!(event.place, self.next, "a watch has no gap");
             self.next += 1;
-            if !self.hear(event.change) {
+            if !self.apply_change(event.change) {
                 return false;
             }
         }
         true
     }
 
-    fn hear(&mut self, change: WatchChange) -> bool {
+    fn apply_change(&mut self, change: WatchChange) -> bool {
         match change {
-            WatchChange::Added(it) => {
-                assert_eq!(self.known.insert(it.key(), it.meta().resource_version), None);
+            WatchChange::Added(object) => {
+                assert_eq!(
+                    self.versions.insert(object.key(), object.meta().resource_version),
+                    None
+                );
             }
-            WatchChange::Modified(it) => {
-                let before = self.known.insert(it.key(), it.meta().resource_version);
-                assert!(before.is_some_and(|before| before < it.meta().resource_version));
+            WatchChange::Modified(object) => {
+                let before = self.versions.insert(object.key(), object.meta().resource_version);
+                assert!(before.is_some_and(|before| before < object.meta().resource_version));
             }
-            WatchChange::Deleted(it) => {
-                assert!(self.known.remove(&it.key()).is_some());
+            WatchChange::Deleted(object) => {
+                assert!(self.versions.remove(&object.key()).is_some());
             }
-            WatchChange::Several(all) => return all.iter().all(|one| self.hear(one.clone())),
+            WatchChange::Several(all) => {
+                return all.iter().all(|change| self.apply_change(change.clone()));
+            }
             WatchChange::Bookmark(_) => {}
             WatchChange::Expired | WatchChange::Closed => return false,
         }
@@ -444,58 +452,58 @@ impl Follower {
     }
 }
 
-fn act(stage: &mut Stage, deed: &Deed, server: usize) {
+fn execute(harness: &mut ApiServerHarness, operation: &Operation, server: usize) {
     let name = |number: &u8| format!("m{number}");
-    let mut call = |call: ApiCall| drop(stage.call((server, server), ADMIN, call));
-    match deed {
-        Deed::Create(number) => call(create(&name(number))),
-        Deed::Change(number, value) => call(annotate(&name(number), &value.to_string())),
-        Deed::Delete(number) => call(ApiCall::Delete {
+    let mut call = |call: ApiCall| drop(harness.call((server, server), ADMIN, call));
+    match operation {
+        Operation::Create(number) => call(create(&name(number))),
+        Operation::Change(number, value) => call(annotate(&name(number), &value.to_string())),
+        Operation::Delete(number) => call(ApiCall::Delete {
             kind: Kind::ConfigMap,
             key: ObjectKey::new("default", name(number)),
             options: DeleteOptions::default(),
         }),
-        Deed::CrashMember(number) => {
-            stage.sim.crash(Slot(u32::from(*number)));
+        Operation::CrashMember(number) => {
+            harness.sim.crash(Slot(u32::from(*number)));
         }
-        Deed::Cut(one, two, both) => {
-            let (one, two) = (stage.sites[usize::from(*one)], stage.sites[usize::from(*two)]);
-            stage.sim.links_mut().cut(&[one], &[two], *both);
+        Operation::Cut(from, to, both) => {
+            let (from, to) = (harness.sites[usize::from(*from)], harness.sites[usize::from(*to)]);
+            harness.sim.links_mut().cut(&[from], &[to], *both);
         }
-        Deed::Heal => stage.sim.links_mut().heal_all(),
-        Deed::Restart => (0..3).for_each(|member| stage.sim.restart(Slot(member))),
-        Deed::Wait(millis) => stage.run(Span::millis(u64::from(*millis))),
+        Operation::Heal => harness.sim.links_mut().heal_all(),
+        Operation::Restart => (0..3).for_each(|member| harness.sim.restart(Slot(member))),
+        Operation::Wait(millis) => harness.run(Span::millis(u64::from(*millis))),
     }
 }
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 24, ..ProptestConfig::default() })]
 
-    /// Whatever happens to etcd: who follows a watch knows in the end what a list shows.
+    /// Under any etcd fault, a watcher's state eventually equals a fresh list.
     #[test]
-    fn list_and_watch_is_as_good_as_looking(deeds in deeds()) {
-        let mut stage = begin(3, 2);
-        let mut followers = [Follower::default(), Follower::default()];
-        for (server, follower) in followers.iter_mut().enumerate() {
-            // The second one hears of changes as kube-proxy does.
-            stage.pace = (server == 1).then_some(WatchPace { period: Span::secs(1), burst: 2 });
-            follower.list_and_watch(&mut stage, server);
+    fn list_and_watch_converges_to_a_fresh_list(operations in operations()) {
+        let mut harness = start_cluster(3, 2);
+        let mut informers = [TestInformer::default(), TestInformer::default()];
+        for (server, informer) in informers.iter_mut().enumerate() {
+            // The second watch is rate-limited, like kube-proxy's.
+            harness.pace = (server == 1).then_some(WatchPace { period: Span::secs(1), burst: 2 });
+            informer.list_and_watch(&mut harness, server);
         }
-        for (turn, deed) in deeds.iter().enumerate() {
-            act(&mut stage, deed, turn % 2);
+        for (turn, operation) in operations.iter().enumerate() {
+            execute(&mut harness, operation, turn % 2);
         }
-        (0..3).for_each(|member| stage.sim.restart(Slot(member)));
-        stage.sim.links_mut().heal_all();
-        stage.run(Span::secs(60));
-        for (server, follower) in followers.iter_mut().enumerate() {
-            // The connection may have been given up for silence.
-            let follows = follower.follow(&mut stage, server);
-            stage.open(server, server);
+        (0..3).for_each(|member| harness.sim.restart(Slot(member)));
+        harness.sim.links_mut().heal_all();
+        harness.run(Span::secs(60));
+        for (server, informer) in informers.iter_mut().enumerate() {
+            // The connection may have been closed as idle.
+            let follows = informer.process_events(&mut harness, server);
+            harness.open(server, server);
             if follows {
-                let (items, _) = list(&mut stage, server, Kind::ConfigMap);
+                let (items, _) = list(&mut harness, server, Kind::ConfigMap);
                 let seen: BTreeMap<_, _> =
-                    items.iter().map(|it| (it.key(), it.meta().resource_version)).collect();
-                prop_assert_eq!(&seen, &follower.known);
+                    items.iter().map(|object| (object.key(), object.meta().resource_version)).collect();
+                prop_assert_eq!(&seen, &informer.versions);
             }
         }
     }

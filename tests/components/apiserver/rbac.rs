@@ -1,4 +1,4 @@
-//! Roles: who has which, what joins them, and that nobody gives away more than he has.
+//! RBAC: default roles, aggregation and privilege escalation prevention.
 
 use prova::api::{Kind, Object, ObjectKey, rbac};
 use prova::apiserver::Config;
@@ -6,10 +6,10 @@ use prova::kernel::Span;
 use prova::wire::api::{ApiCall, ApiOk, ObjectPart, Patch, Scope};
 use serde_json::{Value, json};
 
-use super::harness::Stage;
-use super::{ADMIN, begin, code};
+use super::harness::ApiServerHarness;
+use super::{ADMIN, code, start_cluster};
 
-/// Somebody who is `admin` of the namespace `default`, and nothing else.
+/// A user who is `admin` only in the namespace `default`.
 const AYSE: &str = "/O=dev/CN=ayse";
 
 fn object(kind: Kind, name: &str, mut json: Value) -> Object {
@@ -25,68 +25,68 @@ fn rules(resource: &str, verb: &str) -> Value {
 }
 
 /// A cluster with AYSE in it.
-fn cluster() -> Stage {
-    let mut stage = begin(1, 1);
+fn cluster() -> ApiServerHarness {
+    let mut harness = start_cluster(1, 1);
     let binding = json!({"roleRef": {"kind": "ClusterRole", "name": "admin"},
         "subjects": [{"kind": "User", "name": "ayse"}]});
     let object = object(Kind::RoleBinding, "ayse", binding);
-    assert_eq!(code(stage.call((0, 0), ADMIN, ApiCall::Create { object })), 200);
-    stage
+    assert_eq!(code(harness.call((0, 0), ADMIN, ApiCall::Create { object })), 200);
+    harness
 }
 
 #[test]
-fn nobody_gives_himself_more_by_changing_a_role() {
-    let mut stage = cluster();
-    let mut ask = |user: &'static str, call: ApiCall| code(stage.call((0, 0), user, call));
+fn user_cannot_escalate_privileges_by_editing_a_role() {
+    let mut harness = cluster();
+    let mut send = |user: &'static str, call: ApiCall| code(harness.call((0, 0), user, call));
     let change = |json: Value| ApiCall::Patch {
         kind: Kind::Role,
         key: ObjectKey::new("default", "own"),
         patch: Box::new(Patch::Merge(json)),
     };
-    let own = |rules: Value| object(Kind::Role, "own", rules);
-    assert_eq!(ask(AYSE, ApiCall::Create { object: own(rules("nodes", "get")) }), 403);
-    assert_eq!(ask(AYSE, ApiCall::Create { object: own(rules("pods", "get")) }), 200);
-    assert_eq!(ask(AYSE, change(rules("nodes", "get"))), 403);
-    let whole = ApiCall::Update { object: own(rules("nodes", "get")), part: ObjectPart::Main };
-    assert_eq!(ask(AYSE, whole), 403);
-    assert_eq!(ask(AYSE, change(rules("pods", "list"))), 200);
-    assert_eq!(ask(ADMIN, change(rules("nodes", "get"))), 200);
-    // It says more now than she has: only its ties are hers to change.
-    assert_eq!(ask(AYSE, change(json!({"metadata": {"labels": {"a": "b"}}}))), 403);
-    assert_eq!(ask(AYSE, change(json!({"metadata": {"finalizers": ["example.com/a"]}}))), 200);
+    let role = |rules: Value| object(Kind::Role, "own", rules);
+    assert_eq!(send(AYSE, ApiCall::Create { object: role(rules("nodes", "get")) }), 403);
+    assert_eq!(send(AYSE, ApiCall::Create { object: role(rules("pods", "get")) }), 200);
+    assert_eq!(send(AYSE, change(rules("nodes", "get"))), 403);
+    let update = ApiCall::Update { object: role(rules("nodes", "get")), part: ObjectPart::Main };
+    assert_eq!(send(AYSE, update), 403);
+    assert_eq!(send(AYSE, change(rules("pods", "list"))), 200);
+    assert_eq!(send(ADMIN, change(rules("nodes", "get"))), 200);
+    // The role now exceeds the user's permissions, so she may change only its garbage collection fields.
+    assert_eq!(send(AYSE, change(json!({"metadata": {"labels": {"a": "b"}}}))), 403);
+    assert_eq!(send(AYSE, change(json!({"metadata": {"finalizers": ["example.com/a"]}}))), 200);
 }
 
 #[test]
-fn a_role_with_the_label_of_a_usual_one_joins_it() {
-    let mut stage = cluster();
-    let mut ask = |user: &'static str, call: ApiCall| code(stage.call((0, 0), user, call));
+fn labeled_cluster_role_is_aggregated() {
+    let mut harness = cluster();
+    let mut send = |user: &'static str, call: ApiCall| code(harness.call((0, 0), user, call));
     let range = || {
         let object = object(Kind::LimitRange, "all", json!({"spec": {"limits": []}}));
         ApiCall::Create { object }
     };
-    assert_eq!(ask(AYSE, range()), 403);
+    assert_eq!(send(AYSE, range()), 403);
     let mut part = rules("limitranges", "create");
     part["metadata"]["labels"] = json!({"rbac.authorization.k8s.io/aggregate-to-edit": "true"});
     let object = object(Kind::ClusterRole, "ranges", part);
-    assert_eq!(ask(ADMIN, ApiCall::Create { object }), 200);
-    assert_eq!(ask(AYSE, range()), 200);
+    assert_eq!(send(ADMIN, ApiCall::Create { object }), 200);
+    assert_eq!(send(AYSE, range()), 200);
 }
 
 #[test]
-fn a_server_makes_the_usual_roles_where_they_are_missing() {
+fn server_creates_missing_default_roles() {
     let config = Config { stores_roles: true, ..Config::default() };
-    let mut stage = Stage::new(1, 1, &config);
-    stage.settle();
-    stage.run(Span::secs(10));
-    stage.open(0, 0);
+    let mut harness = ApiServerHarness::new(1, 1, &config);
+    harness.wait_until_ready();
+    harness.run(Span::secs(10));
+    harness.open(0, 0);
     let list = || ApiCall::List { kind: Kind::ClusterRole, scope: Scope::default() };
     let Some(Ok(ApiOk::List { items, .. })) =
-        stage.call((0, 0), "/O=system:masters/CN=root", list())
+        harness.call((0, 0), "/O=system:masters/CN=root", list())
     else {
         panic!("no list");
     };
-    let usual = rbac::bootstrap_objects().iter().filter(|own| own.kind() == Kind::ClusterRole);
-    assert_eq!(items.len(), usual.count());
-    // Who administers a cluster, kubeadm says, and nobody has run it here.
-    assert_eq!(code(stage.call((0, 0), ADMIN, list())), 403);
+    let defaults = rbac::bootstrap_objects().iter().filter(|role| role.kind() == Kind::ClusterRole);
+    assert_eq!(items.len(), defaults.count());
+    // kubeadm creates the cluster admin binding, and has not run here.
+    assert_eq!(code(harness.call((0, 0), ADMIN, list())), 403);
 }

@@ -1,5 +1,4 @@
-//! A small stage for one node: the real kubelet, machine, proxy and client, and an API server
-//! that does no more than they need.
+//! A single-node test harness: the kubelet, runtime, proxy, a client and a minimal API server.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -31,9 +30,8 @@ pub(crate) const MACHINE: Slot = Slot(2);
 pub(crate) const PROXY: Slot = Slot(3);
 pub(crate) const CLIENT: Slot = Slot(4);
 
-/// The node's world.
 #[derive(Clone, Debug)]
-pub(crate) struct Stage {
+pub(crate) struct NodeWorld {
     pub(crate) api: FakeApi,
     pub(crate) kubelet: Kubelet,
     pub(crate) machine: Runtime,
@@ -47,25 +45,23 @@ pub(crate) struct Stage {
 pub(crate) struct FakeApi {
     pub(crate) objects: BTreeMap<(Kind, ObjectKey), Object>,
     version: u64,
-    watches: Vec<Watch>,
+    watches: Vec<FakeWatch>,
     tallies: BTreeMap<Slot, ConnectionCounters>,
-    /// What happened, one line each.
     pub(crate) log: Vec<String>,
-    /// How many writes of pod statuses came.
     pub(crate) status_writes: usize,
-    /// How often the Lease was written, and when.
+    /// The time of each Lease write.
     pub(crate) lease_writes: Vec<SimTime>,
-    /// It refuses to write Leases, as with a full etcd.
+    /// Whether Lease writes fail, as with a full etcd.
     pub(crate) full: bool,
 }
 
 #[derive(Clone, Debug)]
-struct Watch {
+struct FakeWatch {
     client: Slot,
     number: u32,
     kind: Kind,
     scope: Scope,
-    place: u32,
+    sequence: u32,
 }
 
 fn in_scope(scope: &Scope, object: &Object) -> bool {
@@ -77,7 +73,7 @@ fn in_scope(scope: &Scope, object: &Object) -> bool {
     }
 }
 
-fn no(reason: StatusReason) -> Status {
+fn error_status(reason: StatusReason) -> Status {
     Status::new(reason, "no")
 }
 
@@ -100,12 +96,12 @@ impl FakeApi {
             }
             ApiServerIn::Watch(start) => {
                 tally.received += 1;
-                let watch = Watch {
+                let watch = FakeWatch {
                     client: from,
                     number: start.watch,
                     kind: start.kind,
                     scope: start.scope,
-                    place: 0,
+                    sequence: 0,
                 };
                 self.watches.push(watch);
             }
@@ -131,19 +127,20 @@ impl FakeApi {
         match call {
             ApiCall::Get { kind, key } => {
                 let found = self.objects.get(&(kind, key)).cloned();
-                found.map(ApiOk::Object).ok_or(no(StatusReason::NotFound))
+                found.map(ApiOk::Object).ok_or(error_status(StatusReason::NotFound))
             }
             ApiCall::List { kind, scope } => {
-                let of_kind = self.objects.iter().filter(|((known, _), _)| *known == kind);
-                let items = of_kind.map(|(_, object)| object).filter(|own| in_scope(&scope, own));
+                let of_kind = self.objects.iter().filter(|((existing, _), _)| *existing == kind);
+                let items =
+                    of_kind.map(|(_, object)| object).filter(|object| in_scope(&scope, object));
                 Ok(ApiOk::List { items: items.cloned().collect(), version: self.version })
             }
             ApiCall::Create { object } => {
-                if let Object::Event(told) = &object {
-                    self.tell(cx.now(), told);
+                if let Object::Event(event) = &object {
+                    self.log_event(cx.now(), event);
                 }
                 if self.objects.contains_key(&(object.kind(), object.key())) {
-                    return Err(no(StatusReason::AlreadyExists));
+                    return Err(error_status(StatusReason::AlreadyExists));
                 }
                 Ok(ApiOk::Object(self.store(cx, object, WatchChange::Added)))
             }
@@ -151,7 +148,7 @@ impl FakeApi {
                 if object.kind() == Kind::Lease {
                     self.lease_writes.push(cx.now());
                     if self.full {
-                        return Err(no(StatusReason::InternalError));
+                        return Err(error_status(StatusReason::InternalError));
                     }
                 }
                 Ok(ApiOk::Object(self.store(cx, object, WatchChange::Modified)))
@@ -159,7 +156,7 @@ impl FakeApi {
             ApiCall::Patch { kind, key, patch } => self.patch(cx, (kind, key), *patch),
             ApiCall::Delete { kind, key, options } => self.delete(cx, (kind, key), &options),
             ApiCall::Bind { .. } | ApiCall::Evict { .. } | ApiCall::Token { .. } => {
-                Err(no(StatusReason::BadRequest))
+                Err(error_status(StatusReason::BadRequest))
             }
         }
     }
@@ -168,7 +165,7 @@ impl FakeApi {
         &mut self,
         cx: &mut Cx<'_>,
         mut object: Object,
-        how: fn(Object) -> WatchChange,
+        to_change: fn(Object) -> WatchChange,
     ) -> Object {
         self.version += 1;
         let version = self.version;
@@ -179,19 +176,27 @@ impl FakeApi {
             meta.creation_timestamp = Some(Time(cx.now()));
         }
         self.objects.insert((object.kind(), object.key()), object.clone());
-        self.spread(cx, &object, how);
+        self.notify_watchers(cx, &object, to_change);
         object
     }
 
-    fn spread(&mut self, cx: &mut Cx<'_>, object: &Object, how: fn(Object) -> WatchChange) {
-        for place in 0..self.watches.len() {
-            let watch = &mut self.watches[place];
+    fn notify_watchers(
+        &mut self,
+        cx: &mut Cx<'_>,
+        object: &Object,
+        to_change: fn(Object) -> WatchChange,
+    ) {
+        for index in 0..self.watches.len() {
+            let watch = &mut self.watches[index];
             if watch.kind != object.kind() || !in_scope(&watch.scope, object) {
                 continue;
             }
-            let event =
-                WatchEvent { watch: watch.number, place: watch.place, change: how(object.clone()) };
-            watch.place += 1;
+            let event = WatchEvent {
+                watch: watch.number,
+                place: watch.sequence,
+                change: to_change(object.clone()),
+            };
+            watch.sequence += 1;
             let client = watch.client;
             self.send(cx, client, ApiReply::Watch(event));
         }
@@ -203,38 +208,38 @@ impl FakeApi {
         at: (Kind, ObjectKey),
         patch: Patch,
     ) -> Result<ApiOk, Status> {
-        let Some(known) = self.objects.get(&at).cloned() else {
-            return Err(no(StatusReason::NotFound));
+        let Some(existing) = self.objects.get(&at).cloned() else {
+            return Err(error_status(StatusReason::NotFound));
         };
-        match (known, patch) {
-            (Object::Pod(pod), Patch::Status(Object::Pod(news))) => {
-                if news.metadata.uid != pod.metadata.uid {
-                    return Err(no(StatusReason::Conflict));
+        match (existing, patch) {
+            (Object::Pod(pod), Patch::Status(Object::Pod(update))) => {
+                if update.metadata.uid != pod.metadata.uid {
+                    return Err(error_status(StatusReason::Conflict));
                 }
                 self.status_writes += 1;
                 let mut changed = Pod::clone(&pod);
                 let mut conditions = pod.status.conditions.clone();
-                conditions.merge(&news.status.conditions);
-                changed.status = news.status.clone();
+                conditions.merge(&update.status.conditions);
+                changed.status = update.status.clone();
                 changed.status.conditions = conditions;
                 self.log_status(cx.now(), &changed);
                 Ok(ApiOk::Object(self.store(cx, changed.into(), WatchChange::Modified)))
             }
-            (Object::Node(node), Patch::Status(Object::Node(news))) => {
+            (Object::Node(node), Patch::Status(Object::Node(update))) => {
                 let mut changed = prova::api::Node::clone(&node);
-                changed.status = news.status.clone();
+                changed.status = update.status.clone();
                 Ok(ApiOk::Object(self.store(cx, changed.into(), WatchChange::Modified)))
             }
-            (Object::Event(told), Patch::Merge(news)) => {
-                let mut changed = Told::clone(&told);
+            (Object::Event(event), Patch::Merge(update)) => {
+                let mut changed = Told::clone(&event);
                 changed.count =
-                    news["count"].as_i64().and_then(|count| i32::try_from(count).ok()).unwrap();
-                changed.message = news["message"].as_str().unwrap().into();
+                    update["count"].as_i64().and_then(|count| i32::try_from(count).ok()).unwrap();
+                changed.message = update["message"].as_str().unwrap().into();
                 let changed = Arc::new(changed);
-                self.tell(cx.now(), &changed);
+                self.log_event(cx.now(), &changed);
                 Ok(ApiOk::Object(self.store(cx, changed.into(), WatchChange::Modified)))
             }
-            (known, patch) => panic!("{patch:?} of {known:?}"),
+            (existing, patch) => panic!("{patch:?} of {existing:?}"),
         }
     }
 
@@ -244,36 +249,36 @@ impl FakeApi {
         at: (Kind, ObjectKey),
         options: &DeleteOptions,
     ) -> Result<ApiOk, Status> {
-        let Some(known) = self.objects.get(&at).cloned() else {
-            return Err(no(StatusReason::NotFound));
+        let Some(existing) = self.objects.get(&at).cloned() else {
+            return Err(error_status(StatusReason::NotFound));
         };
-        if options.uid.is_some_and(|uid| uid != known.meta().uid) {
-            return Err(no(StatusReason::Conflict));
+        if options.uid.is_some_and(|uid| uid != existing.meta().uid) {
+            return Err(error_status(StatusReason::Conflict));
         }
-        let own = if let Object::Pod(pod) = &known {
+        let default_grace = if let Object::Pod(pod) = &existing {
             pod.spec.termination_grace_period_seconds
         } else {
             0
         };
-        let grace = options.grace_period_seconds.unwrap_or(own);
-        let mut gone = known;
+        let grace = options.grace_period_seconds.unwrap_or(default_grace);
+        let mut deleted = existing;
         if grace > 0 {
             let at = cx.now() + Span::secs(u64::try_from(grace).unwrap_or(0));
-            gone.meta_mut().deletion_timestamp = Some(Time(at));
-            gone.meta_mut().deletion_grace_period_seconds = Some(grace);
-            return Ok(ApiOk::Object(self.store(cx, gone, WatchChange::Modified)));
+            deleted.meta_mut().deletion_timestamp = Some(Time(at));
+            deleted.meta_mut().deletion_grace_period_seconds = Some(grace);
+            return Ok(ApiOk::Object(self.store(cx, deleted, WatchChange::Modified)));
         }
         self.objects.remove(&at);
         self.version += 1;
-        gone.meta_mut().resource_version = self.version;
-        self.log.push(format!("{} {} removed", at_secs(cx.now()), gone.meta().name));
-        self.spread(cx, &gone, WatchChange::Deleted);
-        Ok(ApiOk::Object(gone))
+        deleted.meta_mut().resource_version = self.version;
+        self.log.push(format!("{} {} removed", format_time(cx.now()), deleted.meta().name));
+        self.notify_watchers(cx, &deleted, WatchChange::Deleted);
+        Ok(ApiOk::Object(deleted))
     }
 
-    fn tell(&mut self, now: SimTime, told: &Arc<Told>) {
-        let about = &told.involved_object.name;
-        self.log.push(format!("{} {about} {}: {}", at_secs(now), told.reason, told.message));
+    fn log_event(&mut self, now: SimTime, event: &Arc<Told>) {
+        let about = &event.involved_object.name;
+        self.log.push(format!("{} {about} {}: {}", format_time(now), event.reason, event.message));
     }
 
     fn log_status(&mut self, now: SimTime, pod: &Pod) {
@@ -282,11 +287,12 @@ impl FakeApi {
             .into_iter()
             .filter(|kind| status.conditions.is_true(kind))
             .collect();
-        let restarts: i32 = status.container_statuses.iter().map(|own| own.restart_count).sum();
+        let restarts: i32 =
+            status.container_statuses.iter().map(|status| status.restart_count).sum();
         let name = &pod.metadata.name;
         self.log.push(format!(
             "{} {name} is {:?} [{}] ip={} restarts={restarts}",
-            at_secs(now),
+            format_time(now),
             status.phase,
             holds.join(" "),
             status.pod_ip
@@ -294,7 +300,7 @@ impl FakeApi {
     }
 }
 
-fn at_secs(now: SimTime) -> String {
+fn format_time(now: SimTime) -> String {
     let millis = now.as_nanos() / 1_000_000;
     format!("{:>3}.{:03}", millis / 1000, millis % 1000)
 }
@@ -303,7 +309,7 @@ fn wrap(to: Slot, reply: ApiReply) -> Msg {
     if to == PROXY { ProxyIn::Api(reply).into() } else { KubeletIn::Api(reply).into() }
 }
 
-impl World for Stage {
+impl World for NodeWorld {
     type Msg = Msg;
     type Note = Note;
 
@@ -347,21 +353,18 @@ impl World for Stage {
     }
 }
 
-/// What a test does to the stage.
-pub(crate) struct Play {
-    pub(crate) sim: Sim<Stage>,
+pub(crate) struct NodeHarness {
+    pub(crate) sim: Sim<NodeWorld>,
     calls: u64,
 }
 
-impl Play {
-    /// A node with `rate` requests per second on the Service `web`; the machine's images take
-    /// two seconds each.
+impl NodeHarness {
+    /// A node with `rate` requests per second to the Service `web`. Each image pull takes 2 s.
     pub(crate) fn new(rate: u64) -> Self {
-        Self::creating(rate, RuntimeConfig::default().create_container)
+        Self::with_create_time(rate, RuntimeConfig::default().create_container)
     }
 
-    /// The same, where making a container takes so long.
-    pub(crate) fn creating(rate: u64, create_container: Span) -> Self {
+    pub(crate) fn with_create_time(rate: u64, create_container: Span) -> Self {
         let config =
             Arc::new(KubeletConfig { start_spread: Span::millis(1), ..KubeletConfig::default() });
         let facts = NodeFacts::new("n1".into(), (2000, 4 << 30), MACHINE, &config).numbered(1);
@@ -392,7 +395,7 @@ impl Play {
             sources: 1,
         };
         let proxy = ProxyConfig { start_spread: Span::millis(1), ..ProxyConfig::default() };
-        let stage = Stage {
+        let world = NodeWorld {
             api: FakeApi::default(),
             kubelet: Kubelet::new(config, Arc::new(facts), API),
             machine: Runtime::new(Arc::new(runtime), machine),
@@ -407,9 +410,9 @@ impl Play {
         for slot in [KUBELET, MACHINE, PROXY, CLIENT] {
             links.place(slot, there);
         }
-        let mut sim = Sim::new(stage, 5, links, 1);
+        let mut sim = Sim::new(world, 5, links, 1);
         sim.boot();
-        Play { sim, calls: 0 }
+        NodeHarness { sim, calls: 0 }
     }
 
     pub(crate) fn call(&mut self, call: ApiCall) {
@@ -456,10 +459,10 @@ impl Play {
         Some(pod.clone())
     }
 
-    /// What was told so far that contains one of `words`; the log starts afresh.
-    pub(crate) fn told(&mut self, words: &[&str]) -> Vec<String> {
+    /// Clears the log and returns the lines that contain one of `patterns`.
+    pub(crate) fn take_log(&mut self, patterns: &[&str]) -> Vec<String> {
         let log = std::mem::take(&mut self.sim.world_mut().api.log);
-        log.into_iter().filter(|line| words.iter().any(|word| line.contains(word))).collect()
+        log.into_iter().filter(|line| patterns.iter().any(|word| line.contains(word))).collect()
     }
 }
 
@@ -477,7 +480,7 @@ pub(crate) fn pod(name: &str, change: impl FnOnce(&mut Pod, &mut Container)) -> 
 }
 
 /// The Service `web` and a slice with these pods.
-pub(crate) fn web(pods: &[&Pod]) -> (Service, EndpointSlice) {
+pub(crate) fn web_service(pods: &[&Pod]) -> (Service, EndpointSlice) {
     use prova::api::service::{
         Endpoint, EndpointConditions, EndpointPort, SERVICE_NAME_LABEL, ServicePort,
     };

@@ -1,30 +1,30 @@
-//! Lifecycle hooks: postStart holds a container back, preStop takes its time from the grace.
+//! Lifecycle hooks: postStart delays the running state, and preStop counts against the grace period.
 
 use prova::api::{Container, Pod};
 use serde_json::{Value, json};
 
-use super::harness::{Play, pod};
-use super::{moments, without_times};
+use super::harness::{NodeHarness, pod};
+use super::{log_times, without_times};
 
-fn with(name: &str, lifecycle: Value, grace: i64) -> Pod {
+fn pod_with_hooks(name: &str, lifecycle: Value, grace: i64) -> Pod {
     pod(name, |pod, container| {
         pod.spec.termination_grace_period_seconds = grace;
-        let known = serde_json::to_value(&*container).unwrap();
-        let mut whole = known.as_object().unwrap().clone();
-        whole.insert("lifecycle".into(), lifecycle);
-        *container = serde_json::from_value::<Container>(whole.into()).unwrap();
+        let value = serde_json::to_value(&*container).unwrap();
+        let mut fields = value.as_object().unwrap().clone();
+        fields.insert("lifecycle".into(), lifecycle);
+        *container = serde_json::from_value::<Container>(fields.into()).unwrap();
     })
 }
 
-/// How long after its deletion a pod was gone \[ms\]; the pod starts with `lifecycle`.
-fn time_to_die(lifecycle: Value, grace: i64) -> (u64, Vec<String>) {
-    let mut play = Play::new(0);
-    play.create(with("web", lifecycle, grace));
-    play.run_until(20);
-    play.told(&[]);
-    play.delete("web", None);
-    play.run_until(100);
-    let log = play.told(&["Hook", "removed"]);
+/// The milliseconds from deletion to removal of a pod with `lifecycle`, and the event log.
+fn termination_time(lifecycle: Value, grace: i64) -> (u64, Vec<String>) {
+    let mut harness = NodeHarness::new(0);
+    harness.create(pod_with_hooks("web", lifecycle, grace));
+    harness.run_until(20);
+    harness.take_log(&[]);
+    harness.delete("web", None);
+    harness.run_until(100);
+    let log = harness.take_log(&["Hook", "removed"]);
     let end = log.last().and_then(|line| line.trim_start().split_once(' ')).unwrap().0;
     let millis: u64 = end.replace('.', "").parse().unwrap();
     (millis - 20_000, log)
@@ -32,8 +32,8 @@ fn time_to_die(lifecycle: Value, grace: i64) -> (u64, Vec<String>) {
 
 #[test]
 fn a_prestop_hook_comes_before_the_signal_within_the_grace_period() {
-    let plain = time_to_die(json!({}), 30).0;
-    let after = |lifecycle: Value, grace| time_to_die(lifecycle, grace).0 - plain;
+    let plain = termination_time(json!({}), 30).0;
+    let after = |lifecycle: Value, grace| termination_time(lifecycle, grace).0 - plain;
     let sleep = json!({"preStop": {"sleep": {"seconds": 5}}});
     assert!((5000..5100).contains(&after(sleep, 30)));
     let exec = json!({"preStop": {"exec": {"command": ["sh", "-c", "sleep 7"]}}});
@@ -46,41 +46,45 @@ fn a_prestop_hook_comes_before_the_signal_within_the_grace_period() {
 }
 
 #[test]
-fn a_prestop_hook_that_fails_is_told_and_the_container_ends_all_the_same() {
+fn failed_prestop_hook_is_reported_and_the_container_still_stops() {
     let get = json!({"preStop": {"httpGet": {"path": "/bye", "port": 8080}}});
-    assert_eq!(time_to_die(get, 30).1.len(), 1, "any answer is good");
+    assert_eq!(termination_time(get, 30).1.len(), 1, "any answer is good");
     let fails = json!({"preStop": {"exec": {"command": ["false"]}}});
-    let (_, log) = time_to_die(fails, 30);
-    let told = "web FailedPreStopHook: PreStopHook failed";
-    assert_eq!(without_times(&log), [told, "web removed"]);
+    let (_, log) = termination_time(fails, 30);
+    let expected = "web FailedPreStopHook: PreStopHook failed";
+    assert_eq!(without_times(&log), [expected, "web removed"]);
 }
 
 #[test]
 fn a_container_runs_only_when_its_poststart_hook_is_over() {
-    let mut play = Play::new(0);
-    play.create(with("web", json!({"postStart": {"exec": {"command": ["sleep", "8"]}}}), 30));
-    play.run_until(8);
-    let status = play.pod("web").unwrap().status.container_statuses[0].clone();
+    let mut harness = NodeHarness::new(0);
+    harness.create(pod_with_hooks(
+        "web",
+        json!({"postStart": {"exec": {"command": ["sleep", "8"]}}}),
+        30,
+    ));
+    harness.run_until(8);
+    let status = harness.pod("web").unwrap().status.container_statuses[0].clone();
     assert!(status.state.running.is_none() && !status.ready, "{status:?}");
-    play.run_until(14);
-    assert!(play.pod("web").unwrap().is_ready());
-    let started = moments(&mut play, "web Started")[0];
-    let state = play.pod("web").unwrap().status.container_statuses[0].state.clone();
+    harness.run_until(14);
+    assert!(harness.pod("web").unwrap().is_ready());
+    let started = log_times(&mut harness, "web Started")[0];
+    let state = harness.pod("web").unwrap().status.container_statuses[0].state.clone();
     let since = state.running.unwrap().started_at.0.as_nanos() / 1_000_000;
     assert!(since.abs_diff(started) < 10, "it runs since its start, not since its hook");
 }
 
 #[test]
-fn a_poststart_hook_that_fails_costs_the_container_its_life() {
-    let mut play = Play::new(0);
+fn failed_poststart_hook_kills_the_container() {
+    let mut harness = NodeHarness::new(0);
     // The program does not listen yet.
-    play.create(with("web", json!({"postStart": {"httpGet": {"port": 8080}}}), 30));
-    play.run_until(60);
-    let log = play.told(&["Hook", "BackOff"]);
-    let words = without_times(&log);
-    assert_eq!(words[0], "web FailedPostStartHook: PostStartHook failed");
-    assert_eq!(words[1], "web Killing: FailedPostStartHook");
-    assert!(words.iter().any(|line| line.contains("BackOff")), "{words:?}");
-    assert!(play.pod("web").unwrap().status.container_statuses[0].restart_count >= 2);
-    assert!(!play.pod("web").unwrap().is_ready());
+    harness.create(pod_with_hooks("web", json!({"postStart": {"httpGet": {"port": 8080}}}), 30));
+    harness.run_until(60);
+    let log = harness.take_log(&["Hook", "BackOff"]);
+    let messages = without_times(&log);
+    assert_eq!(messages[0], "web FailedPostStartHook: PostStartHook failed");
+    assert_eq!(messages[1], "web Killing: FailedPostStartHook");
+    assert!(messages.iter().any(|line| line.contains("BackOff")), "{messages:?}");
+    assert!(harness.pod("web").unwrap().status.container_statuses[0].restart_count >= 2);
+    assert!(!harness.pod("web").unwrap().is_ready());
 }

@@ -1,4 +1,4 @@
-//! The dashboard's views of the inside, over real runs: messages, Raft, the scheduler, requests.
+//! The messages, Raft, scheduler and request views, checked on real runs.
 
 use crate::common;
 mod stage;
@@ -15,8 +15,8 @@ use prova::observe::Observation;
 use prova::texts::Lang;
 
 use stage::{
-    Choice, calls, cells, deliveries, filtered, inside, lanes, letters, millis, normal, page, rows,
-    run_at, run_of, says, secs, tables,
+    ViewSelection, assert_contains, calls, cells, deliveries, filtered, inside, lanes, millis,
+    normal, page, page_text, rows, run_at, run_with_steps, secs, tables,
 };
 
 /// The members' states, by name.
@@ -25,7 +25,7 @@ fn states(page: &Page) -> Vec<(String, String)> {
     rows.map(|row| (row.cells[0].letters(), row.cells[1].letters())).collect()
 }
 
-fn stars(page: &Page) -> usize {
+fn leader_count(page: &Page) -> usize {
     states(page).iter().filter(|(_, state)| state.starts_with('★')).count()
 }
 
@@ -33,70 +33,78 @@ fn stars(page: &Page) -> usize {
 fn after_the_leaders_crash_no_member_leads_and_then_exactly_one() {
     let mut run = run_at("leader-election", secs(59));
     let before = page(&run, "raft", &normal());
-    assert_eq!(stars(&before), 1);
-    says(&before, &["★ etcd-3 lider, dönem 1", "Kip: StateReplicate", "Sesi: ★ kendisi"]);
+    assert_eq!(leader_count(&before), 1);
+    assert_contains(
+        &before,
+        &["★ etcd-3 lider, dönem 1", "Kip: StateReplicate", "Sesi: ★ kendisi"],
+    );
     let mut last = 1;
     for at in (60_000..66_000).step_by(50) {
         run.play_until(millis(at));
         let raft = page(&run, "raft", &normal());
-        last = stars(&raft);
+        last = leader_count(&raft);
         assert!(last <= 1, "{at}: {:?}", states(&raft));
         if at == 60_500 {
             assert_eq!(last, 0);
-            says(&raft, &["✖ lider yok", "✖ 60,000 s anından beri lidersiz (500 ms)"]);
-            says(&raft, &["Durum: ✖ çöktü", "/15 tik", "gereken: 2 / 3 üye; çalışan: 2"]);
+            assert_contains(&raft, &["✖ lider yok", "✖ 60,000 s anından beri lidersiz (500 ms)"]);
+            assert_contains(
+                &raft,
+                &["Durum: ✖ çöktü", "/15 tik", "gereken: 2 / 3 üye; çalışan: 2"],
+            );
         }
     }
     assert_eq!(last, 1);
     let after = page(&run, "raft", &normal());
-    let crashed: Vec<_> = states(&after).into_iter().filter(|(_, it)| it == "✖ çöktü").collect();
+    let crashed: Vec<_> =
+        states(&after).into_iter().filter(|(_, entry)| entry == "✖ çöktü").collect();
     assert_eq!(crashed.len(), 1);
-    says(&after, &["geçmişte lidersiz kalınan süre", "1 kez", "✔ işlendi", "- yok"]);
-    let ascii = page(&run, "raft", &Choice { ascii: true, ..normal() });
-    assert!(letters(&ascii, Lang::Tr).contains("L lider"), "{}", letters(&ascii, Lang::Tr));
+    assert_contains(&after, &["geçmişte lidersiz kalınan süre", "1 kez", "✔ işlendi", "- yok"]);
+    let ascii = page(&run, "raft", &ViewSelection { ascii: true, ..normal() });
+    assert!(page_text(&ascii, Lang::Tr).contains("L lider"), "{}", page_text(&ascii, Lang::Tr));
 }
 
 #[test]
-fn votes_of_a_candidate_are_counted_while_it_asks() {
+fn raft_view_counts_votes_during_an_election() {
     let mut run = run_at("split-vote", secs(60));
-    let mut asked = BTreeSet::new();
+    let mut vote_lines = BTreeSet::new();
     for at in (60_000..61_500).step_by(10) {
         run.play_until(millis(at));
         let raft = page(&run, "raft", &normal());
-        assert!(stars(&raft) <= 1);
-        let text = letters(&raft, Lang::Tr);
-        asked.extend(text.lines().filter(|line| line.contains("adayın oyu:")).map(str::to_owned));
+        assert!(leader_count(&raft) <= 1);
+        let text = page_text(&raft, Lang::Tr);
+        vote_lines
+            .extend(text.lines().filter(|line| line.contains("adayın oyu:")).map(str::to_owned));
         if text.contains("adayın oyu:") {
             assert!(text.contains("Durum: ◆ aday") && text.contains("Yanıt: "), "{text}");
         }
     }
-    assert!(asked.iter().any(|line| line.contains(": 1, gereken: 2")), "{asked:?}");
+    assert!(vote_lines.iter().any(|line| line.contains(": 1, gereken: 2")), "{vote_lines:?}");
 }
 
 #[test]
-fn of_two_that_believe_to_lead_only_one_has_the_star() {
+fn stale_leader_is_not_marked_as_leader() {
     let cut = r#"(at: "30s", do: partition(a: [etcd(3)], b: [etcd(1), etcd(2)], name: "p"))"#;
-    let mut run = run_of(r#""check-quorum": false, "pre-vote": false"#, cut);
+    let mut run = run_with_steps(r#""check-quorum": false, "pre-vote": false"#, cut);
     run.play_until(secs(29));
-    says(&page(&run, "raft", &normal()), &["★ etcd-3 lider"]);
+    assert_contains(&page(&run, "raft", &normal()), &["★ etcd-3 lider"]);
     run.play_until(secs(45));
     let raft = page(&run, "raft", &normal());
-    assert_eq!(stars(&raft), 1, "{:?}", states(&raft));
+    assert_eq!(leader_count(&raft), 1, "{:?}", states(&raft));
     let old: Vec<_> = states(&raft).into_iter().filter(|(name, _)| name == "etcd-3").collect();
     assert_eq!(old, [("etcd-3".to_owned(), "▲ eski lider".to_owned())]);
-    // What the one who is cut off still writes contradicts the others' logs.
-    says(&raft, &["▲ çelişiyor", "Sesi: ✖ yok"]);
+    // The isolated member's new entries conflict with the other logs.
+    assert_contains(&raft, &["▲ çelişiyor", "Sesi: ✖ yok"]);
 
     let pause = r#"(at: "30s", do: pause(target: etcd(3), for: "30s"))"#;
-    let mut run = run_of("", pause);
+    let mut run = run_with_steps("", pause);
     run.play_until(secs(45));
     let raft = page(&run, "raft", &normal());
-    assert_eq!(stars(&raft), 1, "{:?}", states(&raft));
-    says(&raft, &["✖ donduruldu (lider olduğunu sanıyor)"]);
+    assert_eq!(leader_count(&raft), 1, "{:?}", states(&raft));
+    assert_contains(&raft, &["✖ donduruldu (lider olduğunu sanıyor)"]);
 }
 
 /// The messages view with every message, as its key opens it.
-fn everything() -> Choice {
+fn all_messages() -> ViewSelection {
     inside(Target::Named("all".to_owned()))
 }
 
@@ -106,42 +114,45 @@ fn after_a_write() -> Run {
 }
 
 #[test]
-fn the_picture_of_messages_is_readable_and_true() {
+fn sequence_diagram_is_bounded_and_matches_deliveries() {
     let run = after_a_write();
-    for (tier, most) in
+    for (tier, max) in
         [(SizeTier::Small, 6), (SizeTier::Normal, 6), (SizeTier::Wide, 10), (SizeTier::Huge, 14)]
     {
-        let messages = page(&run, "messages", &Choice { tier, ..everything() });
+        let messages = page(&run, "messages", &ViewSelection { tier, ..all_messages() });
         let lanes = lanes(&messages);
-        assert!(lanes.lanes.len() <= most && lanes.lanes.len() > 2, "{:?}", lanes.lanes);
+        assert!(lanes.lanes.len() <= max && lanes.lanes.len() > 2, "{:?}", lanes.lanes);
         let sent = |arrow: &&LaneArrow| arrow.from != arrow.to;
         assert!(lanes.arrows.iter().filter(sent).count() <= 60);
         assert!(lanes.arrows.iter().filter(sent).all(|arrow| !arrow.took.is_empty()));
-        let known = deliveries(&run);
+        let history = deliveries(&run);
         for arrow in &lanes.arrows {
             let Some(Target::Message(id)) = arrow.target else { panic!("{arrow:?}") };
-            let delivery = known.iter().find(|it| it.id == id).expect("a delivery");
+            let delivery = history.iter().find(|entry| entry.id == id).expect("a delivery");
             let name = |slot| run.seen().expect("seen").directory.name(slot).to_string();
             assert_eq!(lanes.lanes[arrow.from], name(delivery.from));
             assert_eq!(lanes.lanes[arrow.to], name(delivery.to));
         }
     }
-    says(&page(&run, "messages", &everything()), &["yerel olay", "AppendEntries", "µs)"]);
+    assert_contains(
+        &page(&run, "messages", &all_messages()),
+        &["yerel olay", "AppendEntries", "µs)"],
+    );
     let only = page(&run, "messages", &filtered("etcd-1 AppendEntries"));
     assert!(lanes(&only).arrows.iter().all(|arrow| arrow.label.starts_with("AppendEntries")));
     assert!(lanes(&only).lanes.contains(&"etcd-1".to_owned()));
-    says(&page(&run, "messages", &filtered("yokböyle")), &["uyan ileti yok: yokböyle"]);
+    assert_contains(&page(&run, "messages", &filtered("yokböyle")), &["uyan ileti yok: yokböyle"]);
     let start = Run::new(common::plan("first-pod"), RunOptions::default()).expect("a plan");
-    says(&page(&start, "messages", &normal()), &["Henüz hiç ileti yok."]);
+    assert_contains(&page(&start, "messages", &normal()), &["Henüz hiç ileti yok."]);
 }
 
 #[test]
-fn the_light_falls_on_causes_and_consequences_only() {
+fn selection_highlights_only_causes_and_effects() {
     let run = after_a_write();
-    let known = deliveries(&run);
-    let append = known.iter().rev().filter(|it| it.word == "AppendEntries").nth(3);
+    let history = deliveries(&run);
+    let append = history.iter().rev().filter(|entry| entry.word == "AppendEntries").nth(3);
     let chosen = append.expect("an append").id;
-    let choice = Choice { chosen: Some(Target::Message(chosen)), ..normal() };
+    let choice = ViewSelection { chosen: Some(Target::Message(chosen)), ..normal() };
     let messages = page(&run, "messages", &choice);
     let lit: BTreeSet<EventId> = lanes(&messages)
         .arrows
@@ -153,7 +164,8 @@ fn the_light_falls_on_causes_and_consequences_only() {
         })
         .collect();
     assert!(lit.contains(&chosen) && lit.len() > 1, "{lit:?}");
-    let cause_of = |id: EventId| known.iter().find(|it| it.id == id).map(|it| it.cause);
+    let cause_of =
+        |id: EventId| history.iter().find(|entry| entry.id == id).map(|entry| entry.cause);
     let reaches = |from: EventId, to: EventId| {
         let mut at = Some(from);
         while let Some(id) = at {
@@ -165,16 +177,20 @@ fn the_light_falls_on_causes_and_consequences_only() {
         false
     };
     assert!(lit.iter().all(|id| reaches(*id, chosen) || reaches(chosen, *id)));
-    let dark = page(&run, "messages", &everything());
+    let dark = page(&run, "messages", &all_messages());
     assert!(lanes(&dark).arrows.iter().all(|arrow| !arrow.lit));
 
-    let one = page(&run, "messages", &inside(Target::Message(chosen)));
-    says(&one, &["ileti adı: AppendEntries", "durum: ● ulaştı", "gönderildi: ", "yolda: "]);
-    says(&one, &["Nedenleri", "Neye yol açtı?"]);
-    let causes = one.targets().into_iter().filter(|it| matches!(it, Target::Message(_))).count();
-    assert!(causes >= 2, "{}", letters(&one, Lang::Tr));
+    let detail = page(&run, "messages", &inside(Target::Message(chosen)));
+    assert_contains(
+        &detail,
+        &["ileti adı: AppendEntries", "durum: ● ulaştı", "gönderildi: ", "yolda: "],
+    );
+    assert_contains(&detail, &["Nedenleri", "Neye yol açtı?"]);
+    let causes =
+        detail.targets().into_iter().filter(|entry| matches!(entry, Target::Message(_))).count();
+    assert!(causes >= 2, "{}", page_text(&detail, Lang::Tr));
     let gone = Target::Message(EventId(1));
-    says(&page(&run, "messages", &inside(gone)), &["artık saklanmıyor"]);
+    assert_contains(&page(&run, "messages", &inside(gone)), &["artık saklanmıyor"]);
 }
 
 #[test]
@@ -184,25 +200,25 @@ fn a_partition_loses_messages_and_the_picture_shows_them() {
     let arrows = &lanes(&messages).arrows;
     assert!(!arrows.is_empty() && arrows.iter().all(|arrow| arrow.lost), "{arrows:?}");
     assert!(arrows.iter().any(|arrow| arrow.label.starts_with("ileti")), "{arrows:?}");
-    says(&messages, &["yolda kayboldu"]);
-    let one = page(&run, "messages", &inside(arrows[0].target.clone().expect("a target")));
-    says(&one, &["durum: ✖ kayboldu: ağ bölünmesi yolu kesti", "kayboldu: 9"]);
+    assert_contains(&messages, &["yolda kayboldu"]);
+    let detail = page(&run, "messages", &inside(arrows[0].target.clone().expect("a target")));
+    assert_contains(&detail, &["durum: ✖ kayboldu: ağ bölünmesi yolu kesti", "kayboldu: 9"]);
 }
 
 #[test]
-fn a_decision_names_the_chosen_node_and_why_the_others_fell() {
+fn scheduler_view_shows_the_chosen_node_and_filter_reasons() {
     let run = run_at("first-pod", secs(30));
     let seen = run.seen().expect("the run is observed");
     let key = ObjectKey::new("default", "ilk-pod");
     let pod = seen.model.of::<prova::api::Pod>().find(|pod| pod.metadata.key() == key);
     let node = pod.expect("the pod").spec.node_name.clone();
     let scheduler = page(&run, "scheduler", &normal());
-    says(&scheduler, &["etkin zamanlayıcı: ★ scheduler-1", &format!("Karar: ● {node}")]);
+    assert_contains(&scheduler, &["etkin zamanlayıcı: ★ scheduler-1", &format!("Karar: ● {node}")]);
     let decided = rows(&scheduler, "Zaman");
     assert_eq!(decided.len(), 1);
     let Some(fact @ Target::Fact(_)) = decided[0].target.clone() else { panic!("a fact") };
     for tier in [SizeTier::Small, SizeTier::Normal, SizeTier::Wide, SizeTier::Huge] {
-        let choice = Choice { inside: Some(fact.clone()), tier, ..Choice::default() };
+        let choice = ViewSelection { inside: Some(fact.clone()), tier, ..ViewSelection::default() };
         let decision = page(&run, "scheduler", &choice);
         let rows = rows(&decision, "Düğüm");
         assert_eq!(rows.len(), 3);
@@ -220,11 +236,14 @@ fn a_decision_names_the_chosen_node_and_why_the_others_fell() {
             }
         };
         assert_eq!(total, parts, "{winners:?}");
-        says(&decision, &["cp-1", "✖ elendi", "TaintToleration: ", "Zamanlayıcı önce eler"]);
+        assert_contains(
+            &decision,
+            &["cp-1", "✖ elendi", "TaintToleration: ", "Zamanlayıcı önce eler"],
+        );
     }
-    says(&page(&run, "scheduler", &filtered("yokböyle")), &["uyan karar yok: yokböyle"]);
+    assert_contains(&page(&run, "scheduler", &filtered("yokböyle")), &["uyan karar yok: yokböyle"]);
     let pod = page(&run, "scheduler", &inside(Target::Object(Kind::Pod, key)));
-    says(&pod, &["YAML"]);
+    assert_contains(&pod, &["YAML"]);
 }
 
 #[test]
@@ -240,27 +259,27 @@ fn a_created_pods_call_passes_all_stages() {
     assert!(stages.iter().all(|stage| stage[1] == "✔ geçti"), "{stages:?}");
     assert!(stages[0][0].ends_with("authenticate") && stages[5][0].ends_with("storage"));
     let plugins: Vec<_> = rows(&request, "Eklenti").into_iter().map(cells).collect();
-    let did = |plugin: &str, what: &str| {
-        plugins.iter().any(|own| own[0] == plugin && own[1].starts_with(what))
+    let did = |plugin: &str, change: &str| {
+        plugins.iter().any(|row| row[0] == plugin && row[1].starts_with(change))
     };
     assert!(did("ServiceAccount", "spec.serviceAccountName: \"default\""), "{plugins:?}");
     assert!(did("DefaultTolerationSeconds", "spec.tolerations: "), "{plugins:?}");
     let fields: Vec<_> = rows(&request, "Alan").into_iter().map(cells).collect();
     assert!(
-        fields.iter().any(|own| own == &["spec.serviceAccountName", "-", "default"]),
+        fields.iter().any(|row| row == &["spec.serviceAccountName", "-", "default"]),
         "{fields:?}"
     );
     let list = page(&run, "request", &filtered("create Pod ilk-pod"));
     assert!(rows(&list, "Zaman").iter().any(|row| row.target == Some(Target::Call(id))));
-    says(&list, &["✔ tamam"]);
+    assert_contains(&list, &["✔ tamam"]);
     let message = page(&run, "request", &inside(Target::Message(id)));
-    assert!(message.targets().contains(&&Target::Call(id)), "{}", letters(&message, Lang::Tr));
+    assert!(message.targets().contains(&&Target::Call(id)), "{}", page_text(&message, Lang::Tr));
     let gone = page(&run, "request", &inside(Target::Call(EventId(1))));
-    says(&gone, &["artık saklanmıyor"]);
+    assert_contains(&gone, &["artık saklanmıyor"]);
 }
 
 #[test]
-fn a_refusal_ends_the_way_of_a_call() {
+fn rejected_call_does_not_reach_later_stages() {
     let mut refused = 0;
     for (name, at) in [("first-pod", 10), ("leader-election", 70), ("node-failure", 60)] {
         let run = run_at(name, secs(at));
@@ -268,45 +287,46 @@ fn a_refusal_ends_the_way_of_a_call() {
             let choice = inside(Target::Call(call.note.request));
             let request = page(&run, "request", &choice);
             let stages: Vec<_> = rows(&request, "Aşama").into_iter().map(cells).collect();
-            let of = |sign: char| stages.iter().filter(|it| it[1].starts_with(sign)).count();
-            assert_eq!(of('✖'), usize::from(call.note.refused.is_some()), "{:?}", call.note);
-            assert!(of('✔') + of('✖') > 0);
-            let Some(place) = stages.iter().position(|it| it[1].starts_with('✖')) else {
+            let count =
+                |sign: char| stages.iter().filter(|entry| entry[1].starts_with(sign)).count();
+            assert_eq!(count('✖'), usize::from(call.note.refused.is_some()), "{:?}", call.note);
+            assert!(count('✔') + count('✖') > 0);
+            let Some(index) = stages.iter().position(|entry| entry[1].starts_with('✖')) else {
                 continue;
             };
             refused += 1;
-            assert!(stages[place + 1..].iter().all(|it| it[1] == "– ulaşmadı"), "{stages:?}");
+            assert!(stages[index + 1..].iter().all(|entry| entry[1] == "– ulaşmadı"), "{stages:?}");
         }
     }
     assert!(refused > 0);
 }
 
 #[test]
-fn inside_pages_of_every_target_have_even_tables() {
+fn detail_pages_have_well_formed_tables() {
     let ids = ["messages", "raft", "scheduler", "request"];
     for (name, at) in [("first-pod", 8), ("leader-election", 62), ("split-vote", 61)] {
         let run = run_at(name, secs(at));
         for (id, lang) in ids.iter().flat_map(|id| [(id, Lang::Tr), (id, Lang::En)]) {
-            let choice = Choice { lang, ..normal() };
+            let choice = ViewSelection { lang, ..normal() };
             let outer = page(&run, id, &choice);
-            even(&outer, id);
+            assert_well_formed(&outer, id);
             for target in outer.targets().into_iter().take(25) {
-                let choice = Choice { inside: Some(target.clone()), ..choice.clone() };
+                let choice = ViewSelection { inside: Some(target.clone()), ..choice.clone() };
                 let inner = page(&run, id, &choice);
                 assert_ne!(inner, outer, "{id}: {target:?} opens nothing");
-                even(&inner, id);
+                assert_well_formed(&inner, id);
             }
         }
     }
 }
 
 #[test]
-fn a_run_observed_in_brief_says_so() {
+fn views_report_missing_detail_for_a_brief_observation() {
     let run = run_at("first-pod", secs(10));
     let directory = run.seen().expect("the run is observed").directory.clone();
     let brief = Observation::new(directory, Detail::Brief);
     let (lang, filter) = (Lang::Tr, TextFilter::default());
-    for (id, wanted) in [
+    for (id, expected) in [
         ("messages", "yalnızca özet"),
         ("scheduler", "Henüz karar yok"),
         ("request", "Saklanan istek yok"),
@@ -325,32 +345,39 @@ fn a_run_observed_in_brief_says_so() {
             filter: &filter,
             asks: false,
         });
-        says(&page, &[wanted]);
+        assert_contains(&page, &[expected]);
     }
 }
 
 #[test]
-fn every_scenario_has_even_tables_in_the_largest_size() {
+fn every_scenario_has_well_formed_tables_at_the_largest_size() {
     for name in common::scenario_names() {
         let run = run_at(&name, secs(70));
         for id in ["messages", "raft", "scheduler", "request"] {
             for lang in [Lang::Tr, Lang::En] {
-                let choice =
-                    Choice { tier: SizeTier::Huge, lang, ascii: true, ..Choice::default() };
-                even(&page(&run, id, &choice), id);
+                let choice = ViewSelection {
+                    tier: SizeTier::Huge,
+                    lang,
+                    ascii: true,
+                    ..ViewSelection::default()
+                };
+                assert_well_formed(&page(&run, id, &choice), id);
             }
         }
     }
 }
 
 #[track_caller]
-fn even(page: &Page, id: &str) {
+fn assert_well_formed(page: &Page, id: &str) {
     for table in tables(page) {
         let right = |row: &PageRow| row.cells.len() == table.columns.len();
         assert!(table.rows.iter().all(right), "{id}: {:?}", table.columns);
     }
-    let text = letters(page, Lang::Tr);
-    let holes =
+    let text = page_text(page, Lang::Tr);
+    let placeholders =
         ["count", "lost", "filter", "leader", "term", "pod", "member", "at", "span", "word"];
-    assert!(!holes.iter().any(|hole| text.contains(&format!("{{{hole}}}"))), "{id}: {text}");
+    assert!(
+        !placeholders.iter().any(|placeholder| text.contains(&format!("{{{placeholder}}}"))),
+        "{id}: {text}"
+    );
 }

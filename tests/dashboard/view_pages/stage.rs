@@ -1,4 +1,4 @@
-//! What the tests of the inner views share: runs, choices, and ways to look into a page.
+//! Shared helpers for view tests: runs, selections and page accessors.
 
 use std::sync::Arc;
 
@@ -22,7 +22,7 @@ pub(crate) fn run_at(name: &str, at: SimTime) -> Run {
 }
 
 /// A run of three members of etcd in which `steps` happen.
-pub(crate) fn run_of(settings: &str, steps: &str) -> Run {
+pub(crate) fn run_with_steps(settings: &str, steps: &str) -> Run {
     let text = format!(
         r#"(title: "t", until: "3m", cluster: (control_planes: 3, etcd: 3,
             nodes: [(name: "n", count: 1)], settings: {{{settings}}}), steps: [{steps}])"#
@@ -41,9 +41,8 @@ pub(crate) fn secs(secs: u64) -> SimTime {
     SimTime::from_secs(secs)
 }
 
-/// What the reader chose.
 #[derive(Clone, Default)]
-pub(crate) struct Choice {
+pub(crate) struct ViewSelection {
     pub(crate) inside: Option<Target>,
     pub(crate) chosen: Option<Target>,
     pub(crate) filter: TextFilter,
@@ -52,7 +51,7 @@ pub(crate) struct Choice {
     pub(crate) ascii: bool,
 }
 
-pub(crate) fn page(run: &Run, id: &str, choice: &Choice) -> Page {
+pub(crate) fn page(run: &Run, id: &str, choice: &ViewSelection) -> Page {
     let view = VIEWS.iter().find(|view| view.id == id).expect("a view of that name");
     let seen = run.seen().expect("the run is observed");
     // Pictures have tests of their own; here the same is read as a list.
@@ -72,28 +71,28 @@ pub(crate) fn page(run: &Run, id: &str, choice: &Choice) -> Page {
     })
 }
 
-pub(crate) fn letters(page: &Page, lang: Lang) -> String {
+pub(crate) fn page_text(page: &Page, lang: Lang) -> String {
     describe_page(page, lang).join("\n")
 }
 
 #[track_caller]
-pub(crate) fn says(page: &Page, wanted: &[&str]) {
-    let text = letters(page, Lang::Tr);
-    for one in wanted {
-        assert!(text.contains(one), "{one} is missing:\n{text}");
+pub(crate) fn assert_contains(page: &Page, expected: &[&str]) {
+    let text = page_text(page, Lang::Tr);
+    for part in expected {
+        assert!(text.contains(part), "{part} is missing:\n{text}");
     }
 }
 
-pub(crate) fn normal() -> Choice {
-    Choice { tier: SizeTier::Normal, ..Choice::default() }
+pub(crate) fn normal() -> ViewSelection {
+    ViewSelection { tier: SizeTier::Normal, ..ViewSelection::default() }
 }
 
-pub(crate) fn inside(target: Target) -> Choice {
-    Choice { inside: Some(target), ..normal() }
+pub(crate) fn inside(target: Target) -> ViewSelection {
+    ViewSelection { inside: Some(target), ..normal() }
 }
 
-pub(crate) fn filtered(text: &str) -> Choice {
-    Choice { filter: TextFilter { text: text.to_owned() }, ..normal() }
+pub(crate) fn filtered(text: &str) -> ViewSelection {
+    ViewSelection { filter: TextFilter { text: text.to_owned() }, ..normal() }
 }
 
 pub(crate) fn tables(page: &Page) -> Vec<&Table> {

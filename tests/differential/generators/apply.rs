@@ -3,15 +3,16 @@
 use super::*;
 use crate::situation::{APPLY, object};
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    let (kind, fields, update): (Kind, fn(&mut Dice) -> Value, Value) = match dice.variant(3) {
-        0 => (CONFIG_MAP, config_map, json!({"data": {"a": "edited"}})),
-        1 => (SERVICE, service, json!({"metadata": {"labels": {"tier": "edited"}}})),
-        _ => (DEPLOYMENT, deployment, json!({"spec": {"replicas": 9}})),
-    };
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let (kind, fields, update): (ResourceKind, fn(&mut SplitMix64) -> Value, Value) =
+        match rng.variant(3) {
+            0 => (CONFIG_MAP, config_map, json!({"data": {"a": "edited"}})),
+            1 => (SERVICE, service, json!({"metadata": {"labels": {"tier": "edited"}}})),
+            _ => (DEPLOYMENT, deployment, json!({"spec": {"replicas": 9}})),
+        };
     for round in 0..7 {
-        let manager = if round == 0 { "alice" } else { dice.pick(&["alice", "bob"]) };
-        let options = match if round == 0 { 0 } else { dice.below(12) } {
+        let manager = if round == 0 { "alice" } else { rng.pick(&["alice", "bob"]) };
+        let options = match if round == 0 { 0 } else { rng.below(12) } {
             1..=3 => "&force=true",
             4 => "&force=true&dryRun=All",
             5 if kind == DEPLOYMENT => {
@@ -28,70 +29,70 @@ pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
             }
             _ => "",
         };
-        let body = object(kind, "web", fields(dice));
+        let body = object(kind, "web", fields(rng));
         situation.patch(APPLY, kind, &format!("web?fieldManager={manager}{options}"), body);
     }
-    if dice.one_in(4) {
-        situation.patch(APPLY, kind, "web", object(kind, "web", fields(dice)));
+    if rng.one_in(4) {
+        situation.patch(APPLY, kind, "web", object(kind, "web", fields(rng)));
     }
     situation.send("GET", kind, "web", Value::Null);
 }
 
 /// Some of three keys, each with one of two values.
-fn data(dice: &mut Dice) -> Value {
+fn data(rng: &mut SplitMix64) -> Value {
     let mut map = json!({});
-    let certain = dice.pick(&["a", "b", "c"]);
+    let certain = rng.pick(&["a", "b", "c"]);
     for key in ["a", "b", "c"] {
-        if key == certain || dice.one_in(2) {
-            map[key] = json!(dice.pick(&["1", "1", "2"]));
+        if key == certain || rng.one_in(2) {
+            map[key] = json!(rng.pick(&["1", "1", "2"]));
         }
     }
     map
 }
 
-fn metadata(dice: &mut Dice) -> Value {
-    dice.among(json!([{}, {"labels": {"tier": "front"}}, {"labels": {"tier": "back"}}, {"labels": {"team": "shop"}}]))
+fn metadata(rng: &mut SplitMix64) -> Value {
+    rng.pick_json(json!([{}, {"labels": {"tier": "front"}}, {"labels": {"tier": "back"}}, {"labels": {"team": "shop"}}]))
 }
 
-fn config_map(dice: &mut Dice) -> Value {
-    let mut metadata = metadata(dice);
-    if dice.one_in(3) {
-        metadata["finalizers"] = json!([dice.pick(&[HOLD, "example.com/audit"])]);
+fn config_map(rng: &mut SplitMix64) -> Value {
+    let mut metadata = metadata(rng);
+    if rng.one_in(3) {
+        metadata["finalizers"] = json!([rng.pick(&[FINALIZER, "example.com/audit"])]);
     }
-    json!({"metadata": metadata, "data": data(dice)})
+    json!({"metadata": metadata, "data": data(rng)})
 }
 
-fn service(dice: &mut Dice) -> Value {
-    let port = dice.among(json!([
+fn service(rng: &mut SplitMix64) -> Value {
+    let port = rng.pick_json(json!([
         {"name": "http", "port": 80, "targetPort": 8080},
         {"name": "http", "port": 80, "targetPort": 9090},
         {"name": "dns", "port": 53, "protocol": "UDP"},
     ]));
     let mut spec = json!({"ports": [port]});
-    if dice.one_in(2) {
+    if rng.one_in(2) {
         // A selector is atomic: it has one owner, unlike labels.
-        spec["selector"] = dice.among(json!([{"app": "web"}, {"tier": "front"}]));
+        spec["selector"] = rng.pick_json(json!([{"app": "web"}, {"tier": "front"}]));
     }
-    json!({"metadata": metadata(dice), "spec": spec})
+    json!({"metadata": metadata(rng), "spec": spec})
 }
 
-/// It is paused, so its controller writes nothing but the status.
-fn deployment(dice: &mut Dice) -> Value {
-    let mut template = pod("web", dice.pick(&[1, 1, 2]), true);
+/// A paused Deployment, so that its controller writes only the status.
+fn deployment(rng: &mut SplitMix64) -> Value {
+    let mut template = pod("web", rng.pick(&[1, 1, 2]), true);
     let container = &mut template["spec"]["containers"][0];
-    match dice.below(4) {
+    match rng.below(4) {
         0 => container["name"] = json!("proxy"),
         1 => {
             container["env"] =
-                json!([{"name": dice.pick(&["A", "B"]), "value": dice.pick(&["1", "2"])}])
+                json!([{"name": rng.pick(&["A", "B"]), "value": rng.pick(&["1", "2"])}])
         }
-        2 => container["args"] = json!([dice.pick(&["-a", "-b"])]),
+        2 => container["args"] = json!([rng.pick(&["-a", "-b"])]),
         _ => {}
     }
     let mut spec =
         json!({"paused": true, "selector": {"matchLabels": {"app": "web"}}, "template": template});
-    if dice.one_in(2) {
-        spec["replicas"] = json!(2 + dice.below(2));
+    if rng.one_in(2) {
+        spec["replicas"] = json!(2 + rng.below(2));
     }
     json!({"spec": spec})
 }

@@ -2,13 +2,13 @@
 
 use super::*;
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    let is_managed = dice.variant(3) != 0;
-    let replicas = 2 + dice.below(2);
-    let has_unready = dice.one_in(2);
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let is_managed = rng.variant(3) != 0;
+    let replicas = 2 + rng.below(2);
+    let has_unready = rng.one_in(2);
     if is_managed {
         situation.create(REPLICA_SET, "web", workload(replicas, pod("web", 1, true)));
-        situation.rest();
+        situation.settle();
         // Replacements never get ready, so each eviction uses up the budget for good.
         let spec = json!({"template": pod("web", 2, false), "replicas": replicas + usize::from(has_unready)});
         set_spec(situation, REPLICA_SET, "web", spec);
@@ -17,41 +17,41 @@ pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
             situation.create(POD, name, pod("web", 1, !has_unready || *name != "beta"));
         }
     }
-    situation.rest();
-    let mut spec = limit(dice);
-    spec["selector"] = dice.among(json!([{"matchLabels": {"app": "web"}}, {"matchLabels": {"app": "web"}}, {"matchLabels": {"app": "web"}}, {}]));
-    if dice.one_in(3) {
+    situation.settle();
+    let mut spec = limit(rng);
+    spec["selector"] = rng.pick_json(json!([{"matchLabels": {"app": "web"}}, {"matchLabels": {"app": "web"}}, {"matchLabels": {"app": "web"}}, {}]));
+    if rng.one_in(3) {
         spec["unhealthyPodEvictionPolicy"] = json!("AlwaysAllow");
     }
     situation.create(BUDGET, "web", json!({"spec": spec}));
-    situation.rest();
+    situation.settle();
     for round in 0..3 {
-        if round == 2 && dice.one_in(2) {
-            set_spec(situation, BUDGET, "web", limit(dice));
-            situation.rest();
+        if round == 2 && rng.one_in(2) {
+            set_spec(situation, BUDGET, "web", limit(rng));
+            situation.settle();
         }
-        evict(situation, dice.below(4), if dice.one_in(6) { "?dryRun=All" } else { "" });
-        situation.rest();
+        evict(situation, rng.below(4), if rng.one_in(6) { "?dryRun=All" } else { "" });
+        situation.settle();
     }
-    if dice.one_in(4) {
+    if rng.one_in(4) {
         situation.create(
             BUDGET,
             "second",
             json!({"spec": {"minAvailable": 0, "selector": {"matchLabels": {"app": "web"}}}}),
         );
-        situation.rest();
+        situation.settle();
         evict(situation, 0, "");
     }
 }
 
-fn limit(dice: &mut Dice) -> Value {
+fn limit(rng: &mut SplitMix64) -> Value {
     let mut spec = json!({"minAvailable": null, "maxUnavailable": null});
-    let field = dice.pick(&["minAvailable", "maxUnavailable"]);
-    spec[field] = dice.among(json!([0, 1, 1, 1, 2, "34%", "50%", "100%"]));
+    let field = rng.pick(&["minAvailable", "maxUnavailable"]);
+    spec[field] = rng.pick_json(json!([0, 1, 1, 1, 2, "34%", "50%", "100%"]));
     spec
 }
 
-fn evict(situation: &mut Situation, index: usize, query: &str) {
+fn evict(situation: &mut TestCase, index: usize, query: &str) {
     let eviction =
         json!({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "$NAME"}});
     situation.pick(POD, "app=web", index).send(

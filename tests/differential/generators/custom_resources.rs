@@ -5,27 +5,27 @@ use crate::situation::{APPLY, STRATEGIC, object};
 
 const NAME: &str = "widgets.$NS.example.com";
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    situation.create(DEFINITION, NAME, definition(dice));
-    situation.rest();
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    situation.create(CRD, NAME, definition(rng));
+    situation.settle();
     situation.create(
         WIDGET,
         "alpha",
         json!({"spec": {"size": 2, "owner": "ayse"}, "status": {"phase": "New"}}),
     );
     for _ in 0..7 {
-        match dice.below(10) {
+        match rng.below(10) {
             0 | 1 => situation.create(
                 WIDGET,
-                dice.pick(&["beta", "gamma", "delta?fieldValidation=Strict"]),
-                json!({"spec": spec(dice)}),
+                rng.pick(&["beta", "gamma", "delta?fieldValidation=Strict"]),
+                json!({"spec": spec(rng)}),
             ),
-            2..=4 => set_spec(situation, WIDGET, "alpha", spec(dice)),
+            2..=4 => set_spec(situation, WIDGET, "alpha", spec(rng)),
             5 => {
                 let patch = json!({"spec": {"size": 3}, "status": {"phase": "Ready", "size": 2}});
-                situation.merge(WIDGET, dice.pick(&["alpha", "alpha/status"]), patch);
+                situation.merge(WIDGET, rng.pick(&["alpha", "alpha/status"]), patch);
             }
-            6 => scale(situation, WIDGET, "alpha", dice.pick(&[4, 5])),
+            6 => scale(situation, WIDGET, "alpha", rng.pick(&[4, 5])),
             7 => situation.patch(STRATEGIC, WIDGET, "alpha", json!({"spec": {"size": 1}})),
             8 => situation.send(
                 "PUT",
@@ -37,29 +37,29 @@ pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
                 let body = object(
                     WIDGET,
                     "alpha",
-                    json!({"spec": {"parts": [{"name": dice.pick(&["lid", "base"])}]}}),
+                    json!({"spec": {"parts": [{"name": rng.pick(&["lid", "base"])}]}}),
                 );
                 situation.patch(APPLY, WIDGET, "alpha?fieldManager=alice", body);
             }
         }
     }
-    if dice.one_in(2) {
-        set_finalizers(situation, WIDGET, "alpha", &[HOLD]);
+    if rng.one_in(2) {
+        set_finalizers(situation, WIDGET, "alpha", &[FINALIZER]);
         situation.delete(WIDGET, "alpha");
-        situation.rest();
+        situation.settle();
         set_finalizers(situation, WIDGET, "alpha", &[]);
     }
-    situation.rest();
-    if dice.one_in(3) {
-        situation.delete(DEFINITION, NAME);
-        situation.rest_until(DEFINITION, NAME, "/metadata/name", Value::Null);
+    situation.settle();
+    if rng.one_in(3) {
+        situation.delete(CRD, NAME);
+        situation.wait_until(CRD, NAME, "/metadata/name", Value::Null);
         situation.send("GET", WIDGET, "alpha", Value::Null);
     }
 }
 
-/// Each has at most one fault: the order of several is not defined.
-fn spec(dice: &mut Dice) -> Value {
-    dice.among(json!([
+/// A spec with at most one validation error, since the order of several is undefined.
+fn spec(rng: &mut SplitMix64) -> Value {
+    rng.pick_json(json!([
         {"size": 5, "color": "red"},
         {"size": 11},
         {"size": "large"},
@@ -75,7 +75,7 @@ fn spec(dice: &mut Dice) -> Value {
     ]))
 }
 
-fn definition(dice: &mut Dice) -> Value {
+fn definition(rng: &mut SplitMix64) -> Value {
     let part = json!({"type": "object", "required": ["name"], "properties": {"name": {"type": "string"}, "count": {"type": "integer", "default": 1}}});
     let mut spec = json!({"type": "object", "required": ["size"], "properties": {
         "size": {"type": "integer", "minimum": 0, "maximum": 10},
@@ -84,17 +84,17 @@ fn definition(dice: &mut Dice) -> Value {
         "extra": {"type": "object", "x-kubernetes-preserve-unknown-fields": true},
         "parts": {"type": "array", "items": part, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"]},
     }});
-    if dice.one_in(3) {
+    if rng.one_in(3) {
         spec["x-kubernetes-validations"] =
             json!([{"rule": "self.size >= oldSelf.size", "message": "size may not shrink"}]);
     }
     let status = json!({"type": "object", "properties": {"phase": {"type": "string"}, "size": {"type": "integer"}}});
-    let schema = match dice.variant(6) {
+    let schema = match rng.variant(6) {
         0 => json!({"type": "object", "x-kubernetes-preserve-unknown-fields": true}),
         _ => json!({"type": "object", "properties": {"spec": spec, "status": status}}),
     };
     let scale = json!({"specReplicasPath": ".spec.size", "statusReplicasPath": ".status.size"});
-    let subresources = dice.among(
+    let subresources = rng.pick_json(
         json!([{}, {"status": {}}, {"status": {}, "scale": scale}, {"status": {}, "scale": scale}]),
     );
     let version = json!({"name": "v1", "served": true, "storage": true, "schema": {"openAPIV3Schema": schema}, "subresources": subresources});

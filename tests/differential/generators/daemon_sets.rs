@@ -2,11 +2,11 @@
 
 use super::*;
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut template = pod("agent", 1, true);
-    place(&mut template, dice.variant(5));
+    set_placement(&mut template, rng.variant(5));
     let selector = json!({"matchLabels": {"app": "agent"}});
-    let strategy = dice.among(json!([
+    let strategy = rng.pick_json(json!([
         {"type": "OnDelete"},
         {"rollingUpdate": {"maxUnavailable": 1}},
         {"rollingUpdate": {"maxUnavailable": "50%"}},
@@ -16,18 +16,18 @@ pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
     let is_rolling = strategy["type"].is_null();
     let spec = json!({"selector": selector, "template": template, "updateStrategy": strategy});
     situation.create(DAEMON_SET, "agent", json!({"spec": spec}));
-    situation.rest();
-    // Which nodes a half-done update has reached is chance, so the placement then stays as it is.
+    situation.settle();
+    // A partial update reaches arbitrary nodes, so the placement is not changed during one.
     let mut is_mixed = false;
     for round in 0..3 {
-        match dice.below(7) {
+        match rng.below(7) {
             0 | 1 if !is_mixed => {
-                place(&mut template, dice.below(5));
+                set_placement(&mut template, rng.below(5));
                 set_spec(situation, DAEMON_SET, "agent", json!({"template": template}));
                 is_mixed = !is_rolling;
             }
             2 if is_rolling || round == 0 => {
-                situation.pick(POD, "app=agent", dice.below(3)).delete(POD, "$NAME")
+                situation.pick(POD, "app=agent", rng.below(3)).delete(POD, "$NAME")
             }
             action => {
                 let version = if action == 3 && round > 0 { 1 } else { round + 2 };
@@ -38,15 +38,15 @@ pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
                 is_mixed = !gets_ready || !is_rolling;
             }
         }
-        situation.rest();
+        situation.settle();
     }
     if !is_rolling {
         situation.pick(POD, "app=agent", 0).delete(POD, "$NAME");
-        situation.rest();
+        situation.settle();
     }
 }
 
-fn place(template: &mut Value, choice: usize) {
+fn set_placement(template: &mut Value, choice: usize) {
     let spec = &mut template["spec"];
     for field in ["nodeSelector", "affinity", "tolerations"] {
         spec[field] = Value::Null;

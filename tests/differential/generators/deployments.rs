@@ -2,22 +2,22 @@
 
 use super::*;
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    let mut replicas = 1 + dice.below(4);
-    let mut versions = vec![pod("web", 1, !dice.one_in(6))];
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let mut replicas = 1 + rng.below(4);
+    let mut versions = vec![pod("web", 1, !rng.one_in(6))];
     let mut deployment = workload(replicas, versions[0].clone());
-    deployment["spec"]["strategy"] = strategy(dice);
+    deployment["spec"]["strategy"] = strategy(rng);
     deployment["spec"]["progressDeadlineSeconds"] = json!(2 * NEVER);
-    deployment["spec"]["revisionHistoryLimit"] = json!(dice.pick(&[0, 1, 10, 10]));
+    deployment["spec"]["revisionHistoryLimit"] = json!(rng.pick(&[0, 1, 10, 10]));
     situation.create(DEPLOYMENT, "web", deployment);
-    situation.rest();
+    situation.settle();
     let mut is_paused = false;
     for round in 0..4 {
-        match if round == 0 { dice.variant(3) } else { dice.below(11) } {
+        match if round == 0 { rng.variant(3) } else { rng.below(11) } {
             action @ (0 | 1 | 3) => {
                 let template = pod("web", versions.len() + 1, action != 0);
                 let mut patch = json!({"spec": {"template": template}});
-                if dice.one_in(2) {
+                if rng.one_in(2) {
                     let cause = format!("release {}", versions.len() + 1);
                     patch["metadata"] =
                         json!({"annotations": {"kubernetes.io/change-cause": cause}});
@@ -26,29 +26,29 @@ pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
                 versions.push(template);
             }
             4 | 5 if versions.len() > 1 => {
-                let earlier = dice.pick(&versions[..versions.len() - 1]);
+                let earlier = rng.pick(&versions[..versions.len() - 1]);
                 set_spec(situation, DEPLOYMENT, "web", json!({"template": earlier}));
             }
-            6 => set_spec(situation, DEPLOYMENT, "web", json!({"strategy": strategy(dice)})),
-            7 => situation.pick(POD, "app=web", dice.below(4)).delete(POD, "$NAME"),
+            6 => set_spec(situation, DEPLOYMENT, "web", json!({"strategy": strategy(rng)})),
+            7 => situation.pick(POD, "app=web", rng.below(4)).delete(POD, "$NAME"),
             action if action == 2 || (is_paused && action >= 9) => {
                 is_paused = !is_paused;
                 set_spec(situation, DEPLOYMENT, "web", json!({"paused": is_paused}));
             }
             _ => {
-                replicas = (replicas + 1 + dice.below(5)) % 6;
+                replicas = (replicas + 1 + rng.below(5)) % 6;
                 scale(situation, DEPLOYMENT, "web", replicas);
             }
         }
-        situation.rest();
+        situation.settle();
     }
 }
 
-fn strategy(dice: &mut Dice) -> Value {
-    if dice.one_in(5) {
+fn strategy(rng: &mut SplitMix64) -> Value {
+    if rng.one_in(5) {
         return json!({"type": "Recreate", "rollingUpdate": null});
     }
-    let limits = dice.among(json!([
+    let limits = rng.pick_json(json!([
         [1, 0],
         [0, 1],
         [2, 1],

@@ -2,21 +2,21 @@
 
 use super::*;
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    match dice.variant(7) {
-        0 => succeeding(situation, dice),
-        1 | 2 => failing(situation, dice),
-        3 => suspended(situation, dice),
-        4 => running(situation, dice),
-        5 => refused(situation, dice),
-        _ => with_policy(situation, dice),
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    match rng.variant(7) {
+        0 => succeeding(situation, rng),
+        1 | 2 => failing(situation, rng),
+        3 => suspended(situation, rng),
+        4 => running(situation, rng),
+        5 => refused(situation, rng),
+        _ => with_policy(situation, rng),
     }
-    if dice.one_in(3) {
-        situation.delete_with(JOB, "work", dice.pick(&["Background", "Foreground", "Orphan"]));
-    } else if dice.one_in(2) {
+    if rng.one_in(3) {
+        situation.delete_with(JOB, "work", rng.pick(&["Background", "Foreground", "Orphan"]));
+    } else if rng.one_in(2) {
         set_spec(situation, JOB, "work", json!({"ttlSecondsAfterFinished": 0}));
     }
-    situation.rest();
+    situation.settle();
 }
 
 fn job(seconds: u32, exit_code: u32, mut spec: Value) -> Value {
@@ -29,83 +29,83 @@ fn job(seconds: u32, exit_code: u32, mut spec: Value) -> Value {
     json!({"spec": spec})
 }
 
-fn rest_until_finished(situation: &mut Situation) {
-    situation.rest_until(JOB, "work", "/status/conditions/1/status", json!("True"));
+fn wait_until_finished(situation: &mut TestCase) {
+    situation.wait_until(JOB, "work", "/status/conditions/1/status", json!("True"));
 }
 
-fn mode(dice: &mut Dice) -> &'static str {
-    dice.pick(&["NonIndexed", "Indexed"])
+fn mode(rng: &mut SplitMix64) -> &'static str {
+    rng.pick(&["NonIndexed", "Indexed"])
 }
 
-fn succeeding(situation: &mut Situation, dice: &mut Dice) {
-    let mut spec = json!({"parallelism": 1 + dice.below(3)});
-    if !dice.one_in(4) {
-        spec["completions"] = json!(1 + dice.below(3));
-        spec["completionMode"] = json!(mode(dice));
+fn succeeding(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let mut spec = json!({"parallelism": 1 + rng.below(3)});
+    if !rng.one_in(4) {
+        spec["completions"] = json!(1 + rng.below(3));
+        spec["completionMode"] = json!(mode(rng));
     }
     situation.create(JOB, "work", job(2, 0, spec));
-    rest_until_finished(situation);
-    situation.pick(POD, "app=work", dice.below(3)).delete(POD, "$NAME");
+    wait_until_finished(situation);
+    situation.pick(POD, "app=work", rng.below(3)).delete(POD, "$NAME");
     set_spec(situation, JOB, "work", json!({"completions": 5}));
-    situation.rest();
+    situation.settle();
 }
 
-fn failing(situation: &mut Situation, dice: &mut Dice) {
-    let spec = match dice.below(3) {
+fn failing(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let spec = match rng.below(3) {
         0 => {
-            json!({"completions": 1 + dice.below(2), "completionMode": "Indexed", "backoffLimitPerIndex": dice.below(2)})
+            json!({"completions": 1 + rng.below(2), "completionMode": "Indexed", "backoffLimitPerIndex": rng.below(2)})
         }
         1 => {
-            json!({"completions": 3, "completionMode": "Indexed", "backoffLimitPerIndex": 0, "maxFailedIndexes": dice.below(2)})
+            json!({"completions": 3, "completionMode": "Indexed", "backoffLimitPerIndex": 0, "maxFailedIndexes": rng.below(2)})
         }
         _ => {
-            json!({"completions": 1 + dice.below(2), "completionMode": mode(dice), "backoffLimit": dice.below(3)})
+            json!({"completions": 1 + rng.below(2), "completionMode": mode(rng), "backoffLimit": rng.below(3)})
         }
     };
-    situation.create(JOB, "work", job(1, dice.pick(&[1, 3]), spec));
-    rest_until_finished(situation);
+    situation.create(JOB, "work", job(1, rng.pick(&[1, 3]), spec));
+    wait_until_finished(situation);
 }
 
-fn suspended(situation: &mut Situation, dice: &mut Dice) {
-    let starts_suspended = dice.one_in(2);
-    let spec = json!({"suspend": starts_suspended, "parallelism": 1 + dice.below(2), "completions": 2, "completionMode": mode(dice)});
+fn suspended(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let starts_suspended = rng.one_in(2);
+    let spec = json!({"suspend": starts_suspended, "parallelism": 1 + rng.below(2), "completions": 2, "completionMode": mode(rng)});
     situation.create(JOB, "work", job(NEVER, 0, spec));
-    situation.rest();
+    situation.settle();
     set_spec(situation, JOB, "work", json!({"suspend": !starts_suspended}));
-    situation.rest();
+    situation.settle();
     set_spec(situation, JOB, "work", json!({"suspend": starts_suspended}));
-    situation.rest();
+    situation.settle();
 }
 
-fn running(situation: &mut Situation, dice: &mut Dice) {
-    let spec = json!({"parallelism": 2, "completions": 3, "completionMode": mode(dice), "backoffLimit": 0});
+fn running(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let spec =
+        json!({"parallelism": 2, "completions": 3, "completionMode": mode(rng), "backoffLimit": 0});
     situation.create(JOB, "work", job(NEVER, 0, spec));
-    situation.rest();
-    set_spec(situation, JOB, "work", json!({"parallelism": dice.pick(&[3, 5])}));
-    situation.rest();
-    if dice.one_in(2) {
+    situation.settle();
+    set_spec(situation, JOB, "work", json!({"parallelism": rng.pick(&[3, 5])}));
+    situation.settle();
+    if rng.one_in(2) {
         set_spec(situation, JOB, "work", json!({"activeDeadlineSeconds": 1}));
     } else {
-        situation.pick(POD, "app=work", dice.below(3)).delete(POD, "$NAME");
+        situation.pick(POD, "app=work", rng.below(3)).delete(POD, "$NAME");
     }
-    rest_until_finished(situation);
+    wait_until_finished(situation);
 }
 
-fn refused(situation: &mut Situation, dice: &mut Dice) {
-    let mut job =
-        job(1, 0, json!({"completions": 1 + dice.below(2), "completionMode": mode(dice)}));
+fn refused(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let mut job = job(1, 0, json!({"completions": 1 + rng.below(2), "completionMode": mode(rng)}));
     job["spec"]["template"]["spec"]["serviceAccountName"] = json!("robot");
     situation.create(JOB, "work", job);
-    situation.rest();
+    situation.settle();
     situation.create(SERVICE_ACCOUNT, "robot", json!({}));
-    rest_until_finished(situation);
+    wait_until_finished(situation);
 }
 
-fn with_policy(situation: &mut Situation, dice: &mut Dice) {
+fn with_policy(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut spec = json!({"completions": 2, "completionMode": "Indexed"});
-    let on_exit = json!({"operator": dice.pick(&["In", "NotIn"]), "values": [42]});
-    let mut exit_code = dice.pick(&[42, 7]);
-    match dice.below(3) {
+    let on_exit = json!({"operator": rng.pick(&["In", "NotIn"]), "values": [42]});
+    let mut exit_code = rng.pick(&[42, 7]);
+    match rng.below(3) {
         0 => {
             spec["backoffLimit"] = json!(1);
             spec["podFailurePolicy"] =
@@ -117,11 +117,11 @@ fn with_policy(situation: &mut Situation, dice: &mut Dice) {
                 json!({"rules": [{"action": "FailIndex", "onExitCodes": on_exit}]});
         }
         _ => {
-            let rule = dice.among(json!([{"succeededIndexes": "0"}, {"succeededCount": 1}]));
+            let rule = rng.pick_json(json!([{"succeededIndexes": "0"}, {"succeededCount": 1}]));
             spec["successPolicy"] = json!({"rules": [rule]});
             exit_code = 0;
         }
     }
     situation.create(JOB, "work", job(1, exit_code, spec));
-    rest_until_finished(situation);
+    wait_until_finished(situation);
 }

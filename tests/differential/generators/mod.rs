@@ -1,8 +1,8 @@
 //! The generators, each of which makes a situation from a seed, and the manifests that they share.
 //!
-//! A situation must have one outcome. So it rests after every request that starts a controller, gives
-//! pods that could tie different deletion costs, and stays inside its namespace: it never changes a
-//! node, and its cluster-scoped objects have names that begin with `$NS`.
+//! A situation must be deterministic. It settles after every request that triggers a controller, gives pods
+//! that could tie different deletion costs, and stays in its namespace: it never changes a node, and the
+//! names of its cluster-scoped objects begin with `$NS`.
 
 mod apply;
 mod budgets;
@@ -24,57 +24,57 @@ use serde_json::{Value, json};
 
 use crate::Result;
 use crate::kinds::*;
-use crate::situation::{Detail, Situation};
+use crate::situation::{Detail, TestCase};
 
 pub(crate) struct Generator {
     pub(crate) name: &'static str,
-    observed: &'static [Kind],
+    observed: &'static [ResourceKind],
     detail: Detail,
-    write: fn(&mut Situation, &mut Dice),
+    generate: fn(&mut TestCase, &mut SplitMix64),
 }
 
 const fn generator(
     name: &'static str,
-    observed: &'static [Kind],
+    observed: &'static [ResourceKind],
     detail: Detail,
-    write: fn(&mut Situation, &mut Dice),
+    generate: fn(&mut TestCase, &mut SplitMix64),
 ) -> Generator {
-    Generator { name, observed, detail, write }
+    Generator { name, observed, detail, generate }
 }
 
 pub(crate) static GENERATORS: [Generator; 15] = {
     use Detail::{Behavior, Fields, Managers};
     [
-        generator("apply", &[], Managers, apply::write),
-        generator("budgets", &[BUDGET, POD], Behavior, budgets::write),
-        generator("custom-resources", &[DEFINITION, WIDGET], Fields, custom_resources::write),
-        generator("daemonsets", &[DAEMON_SET, REVISION, POD], Behavior, daemon_sets::write),
+        generator("apply", &[], Managers, apply::generate),
+        generator("budgets", &[BUDGET, POD], Behavior, budgets::generate),
+        generator("custom-resources", &[CRD, WIDGET], Fields, custom_resources::generate),
+        generator("daemonsets", &[DAEMON_SET, REVISION, POD], Behavior, daemon_sets::generate),
         generator(
             "deletion",
             &[NAMESPACE, CONFIG_MAP, DEPLOYMENT, REPLICA_SET, POD],
             Behavior,
-            deletion::write,
+            deletion::generate,
         ),
-        generator("deployments", &[DEPLOYMENT, REPLICA_SET, POD], Behavior, deployments::write),
-        generator("jobs", &[JOB, POD], Behavior, jobs::write),
-        generator("patches", &[], Fields, patches::write),
+        generator("deployments", &[DEPLOYMENT, REPLICA_SET, POD], Behavior, deployments::generate),
+        generator("jobs", &[JOB, POD], Behavior, jobs::generate),
+        generator("patches", &[], Fields, patches::generate),
         generator(
             "quotas",
             &[QUOTA, LIMIT_RANGE, DEPLOYMENT, REPLICA_SET, POD],
             Behavior,
-            quotas::write,
+            quotas::generate,
         ),
-        generator("replicasets", &[REPLICA_SET, POD], Behavior, replica_sets::write),
-        generator("scheduling", &[POD], Behavior, scheduling::write),
-        generator("services", &[SERVICE, SLICE], Behavior, services::write),
+        generator("replicasets", &[REPLICA_SET, POD], Behavior, replica_sets::generate),
+        generator("scheduling", &[POD], Behavior, scheduling::generate),
+        generator("services", &[SERVICE, SLICE], Behavior, services::generate),
         generator(
             "statefulsets",
             &[STATEFUL_SET, REVISION, POD, CLAIM],
             Behavior,
-            stateful_sets::write,
+            stateful_sets::generate,
         ),
-        generator("validation", &[], Fields, validation::write),
-        generator("volumes", &[VOLUME, CLAIM, POD], Behavior, volumes::write),
+        generator("validation", &[], Fields, validation::generate),
+        generator("volumes", &[VOLUME, CLAIM, POD], Behavior, volumes::generate),
     ]
 };
 
@@ -86,24 +86,24 @@ pub(crate) fn find(name: &str) -> Result<&'static Generator> {
 }
 
 impl Generator {
-    pub(crate) fn situation(&self, seed: u32) -> Situation {
-        let mut situation = Situation::new(self.name, seed, self.observed, self.detail);
+    pub(crate) fn situation(&self, seed: u32) -> TestCase {
+        let mut situation = TestCase::new(self.name, seed, self.observed, self.detail);
         let state = self
             .name
             .bytes()
             .fold(u64::from(seed), |sum, byte| sum.wrapping_mul(257).wrapping_add(byte.into()));
-        (self.write)(&mut situation, &mut Dice { seed, state });
+        (self.generate)(&mut situation, &mut SplitMix64 { seed, state });
         situation
     }
 }
 
 /// SplitMix64. The records depend on its sequence, so it must not change with a dependency.
-struct Dice {
+struct SplitMix64 {
     seed: u32,
     state: u64,
 }
 
-impl Dice {
+impl SplitMix64 {
     fn below(&mut self, limit: usize) -> usize {
         self.state = self.state.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mixed = (self.state ^ (self.state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -120,11 +120,11 @@ impl Dice {
     }
 
     /// An element of a JSON array.
-    fn among(&mut self, choices: Value) -> Value {
+    fn pick_json(&mut self, choices: Value) -> Value {
         self.pick(crate::elements(&choices))
     }
 
-    /// Consecutive seeds take turns, so that a few of them cover all `count` variants.
+    /// Cycles through `count` variants by seed, so that a few consecutive seeds cover them all.
     fn variant(&self, count: usize) -> usize {
         self.seed as usize % count
     }
@@ -132,10 +132,10 @@ impl Dice {
 
 /// Seconds that outlast every situation; `nodes.py` has the same number.
 const NEVER: u32 = 100_000;
-const HOLD: &str = "example.com/hold";
+const FINALIZER: &str = "example.com/hold";
 const HOSTNAME: &str = "kubernetes.io/hostname";
 
-/// A pod, or a pod template, with the label `app`. One that is not to get ready is never probed.
+/// A pod or pod template with the label `app`. Unless `gets_ready`, its readiness probe never runs.
 fn pod(app: &str, version: usize, gets_ready: bool) -> Value {
     let mut container = json!({"name": "main", "image": format!("app:v{version}")});
     if !gets_ready {
@@ -151,15 +151,15 @@ fn workload(replicas: usize, template: Value) -> Value {
     json!({"spec": {"replicas": replicas, "selector": selector, "template": template}})
 }
 
-fn set_spec(situation: &mut Situation, kind: Kind, name: &str, spec: Value) {
+fn set_spec(situation: &mut TestCase, kind: ResourceKind, name: &str, spec: Value) {
     situation.merge(kind, name, json!({"spec": spec}));
 }
 
-fn scale(situation: &mut Situation, kind: Kind, name: &str, replicas: usize) {
+fn scale(situation: &mut TestCase, kind: ResourceKind, name: &str, replicas: usize) {
     set_spec(situation, kind, &format!("{name}/scale"), json!({"replicas": replicas}));
 }
 
-fn set_finalizers(situation: &mut Situation, kind: Kind, name: &str, finalizers: &[&str]) {
+fn set_finalizers(situation: &mut TestCase, kind: ResourceKind, name: &str, finalizers: &[&str]) {
     situation.merge(kind, name, json!({"metadata": {"finalizers": finalizers}}));
 }
 

@@ -1,24 +1,24 @@
-//! ResourceQuotas and LimitRanges: usage, defaults, refusals, and the retries after them.
+//! ResourceQuotas and LimitRanges: usage, defaults, rejections and retries.
 
 use super::*;
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    match dice.variant(4) {
-        0 => retries(situation, dice),
-        1 => counts(situation, dice),
-        2 => compute(situation, dice),
-        _ => limit_range(situation, dice),
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    match rng.variant(4) {
+        0 => retry_steps(situation, rng),
+        1 => object_count_steps(situation, rng),
+        2 => compute_quota_steps(situation, rng),
+        _ => limit_range_steps(situation, rng),
     }
 }
 
-fn sized(resources: Value) -> Value {
+fn pod_with_resources(resources: Value) -> Value {
     let mut pod = pod("web", 1, true);
     pod["spec"]["containers"][0]["resources"] = resources;
     pod
 }
 
-fn some_resources(dice: &mut Dice) -> Value {
-    dice.among(json!([
+fn random_resources(rng: &mut SplitMix64) -> Value {
+    rng.pick_json(json!([
         {},
         {"requests": {"cpu": "10m", "memory": "16Mi"}},
         {"requests": {"cpu": "25m"}},
@@ -28,11 +28,12 @@ fn some_resources(dice: &mut Dice) -> Value {
     ]))
 }
 
-/// A ReplicaSet's pods are refused until the obstacle is removed; nothing but its retry tells it so.
-fn retries(situation: &mut Situation, dice: &mut Dice) {
-    let replicas = 2 + dice.below(2);
-    let mut template = sized(json!({"requests": {"cpu": "10m"}}));
-    let obstacle = dice.below(4);
+/// A ReplicaSet's pods are rejected until the cause is removed. The controller notices that only when it
+/// retries.
+fn retry_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let replicas = 2 + rng.below(2);
+    let mut template = pod_with_resources(json!({"requests": {"cpu": "10m"}}));
+    let obstacle = rng.below(4);
     match obstacle {
         0 => situation.create(QUOTA, "team", json!({"spec": {"hard": {"pods": "1"}}})),
         1 => situation.create(QUOTA, "team", json!({"spec": {"hard": {"limits.memory": "1Gi"}}})),
@@ -43,10 +44,10 @@ fn retries(situation: &mut Situation, dice: &mut Dice) {
         ),
         _ => template["spec"]["serviceAccountName"] = json!("robot"),
     }
-    situation.rest();
-    let kind = dice.pick(&[REPLICA_SET, DEPLOYMENT]);
+    situation.settle();
+    let kind = rng.pick(&[REPLICA_SET, DEPLOYMENT]);
     situation.create(kind, "web", workload(replicas, template));
-    situation.rest();
+    situation.settle();
     match obstacle {
         0 => set_spec(situation, QUOTA, "team", json!({"hard": {"pods": "5"}})),
         1 => situation.create(
@@ -57,40 +58,40 @@ fn retries(situation: &mut Situation, dice: &mut Dice) {
         2 => situation.delete(LIMIT_RANGE, "sizes"),
         _ => situation.create(SERVICE_ACCOUNT, "robot", json!({})),
     }
-    situation.rest_until(kind, "web", "/status/readyReplicas", json!(replicas));
+    situation.wait_until(kind, "web", "/status/readyReplicas", json!(replicas));
 }
 
-fn counts(situation: &mut Situation, dice: &mut Dice) {
+fn object_count_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let node_port = json!({"spec": {"type": "NodePort", "ports": [{"port": 80}]}});
     let mut unbound = claim("2Gi");
     unbound["spec"]["storageClassName"] = json!("");
-    let (kind, body, hard) = dice.pick(&[
+    let (kind, body, hard) = rng.pick(&[
         (SECRET, json!({}), json!({"secrets": "2"})),
         (CONFIG_MAP, json!({}), json!({"count/configmaps": "3"})),
         (SERVICE, node_port, json!({"services": "5", "services.nodeports": "2"})),
         (CLAIM, unbound, json!({"persistentvolumeclaims": "4", "requests.storage": "5Gi"})),
         (REPLICA_SET, workload(0, pod("web", 1, true)), json!({"count/replicasets.apps": "2"})),
     ]);
-    let before = dice.below(4);
+    let before = rng.below(4);
     let names = ["alpha", "beta", "gamma", "delta"];
     for name in &names[..before] {
         situation.create(kind, name, body.clone());
     }
-    situation.rest();
+    situation.settle();
     situation.create(QUOTA, "team", json!({"spec": {"hard": hard}}));
-    situation.rest();
+    situation.settle();
     for name in &names[before..] {
         situation.create(kind, name, body.clone());
-        situation.rest();
+        situation.settle();
     }
     situation.delete(kind, "alpha");
-    situation.rest();
+    situation.settle();
     situation.create(kind, "again", body);
-    situation.rest();
+    situation.settle();
 }
 
-fn compute(situation: &mut Situation, dice: &mut Dice) {
-    let spec = dice.among(json!([
+fn compute_quota_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let spec = rng.pick_json(json!([
         {"hard": {"requests.cpu": "30m", "requests.memory": "64Mi"}},
         {"hard": {"cpu": "40m", "pods": "2"}},
         {"hard": {"limits.cpu": "70m", "limits.memory": "80Mi"}},
@@ -98,17 +99,17 @@ fn compute(situation: &mut Situation, dice: &mut Dice) {
         {"hard": {"pods": "1", "requests.cpu": "1"}, "scopes": ["NotBestEffort", "NotTerminating"]},
     ]));
     situation.create(QUOTA, "team", json!({"spec": spec}));
-    situation.rest();
+    situation.settle();
     for name in ["alpha", "beta", "gamma", "delta"] {
-        situation.create(POD, name, sized(some_resources(dice)));
-        situation.rest();
+        situation.create(POD, name, pod_with_resources(random_resources(rng)));
+        situation.settle();
     }
     situation.pick(POD, "app=web", 0).delete(POD, "$NAME");
-    situation.rest();
+    situation.settle();
 }
 
-fn limit_range(situation: &mut Situation, dice: &mut Dice) {
-    let limit = dice.among(json!([
+fn limit_range_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let limit = rng.pick_json(json!([
         {"type": "Container", "default": {"cpu": "20m", "memory": "32Mi"}},
         {"type": "Container", "defaultRequest": {"cpu": "5m"}, "max": {"cpu": "50m"}},
         {"type": "Container", "min": {"memory": "8Mi"}, "max": {"memory": "48Mi"}},
@@ -116,9 +117,9 @@ fn limit_range(situation: &mut Situation, dice: &mut Dice) {
         {"type": "Pod", "max": {"cpu": "30m"}},
     ]));
     situation.create(LIMIT_RANGE, "sizes", json!({"spec": {"limits": [limit]}}));
-    situation.rest();
+    situation.settle();
     for name in ["alpha", "beta", "gamma", "delta"] {
-        situation.create(POD, name, sized(some_resources(dice)));
+        situation.create(POD, name, pod_with_resources(random_resources(rng)));
     }
-    situation.rest();
+    situation.settle();
 }

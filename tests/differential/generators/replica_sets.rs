@@ -2,35 +2,35 @@
 
 use super::*;
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    let strays = &["alpha", "beta", "gamma"][..1 + dice.below(3)];
-    for (index, name) in strays.iter().enumerate() {
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let orphans = &["alpha", "beta", "gamma"][..1 + rng.below(3)];
+    for (index, name) in orphans.iter().enumerate() {
         let cost = [-20, 30, -10][index];
-        situation.create(POD, name, costing(pod("web", 9, !dice.one_in(4)), cost));
+        situation.create(POD, name, with_deletion_cost(pod("web", 9, !rng.one_in(4)), cost));
     }
-    situation.create(POD, "other", costing(pod("other", 9, true), 40));
-    situation.rest();
-    let mut replicas = 1 + dice.below(4);
+    situation.create(POD, "other", with_deletion_cost(pod("other", 9, true), 40));
+    situation.settle();
+    let mut replicas = 1 + rng.below(4);
     let mut set = workload(replicas, template(1, true));
-    if dice.one_in(3) {
+    if rng.one_in(3) {
         set["spec"]["selector"] = json!({"matchExpressions": [{"key": "app", "operator": "In", "values": ["web", "api"]}]});
     }
-    if dice.one_in(4) {
+    if rng.one_in(4) {
         set["spec"]["minReadySeconds"] = json!(NEVER);
     }
     situation.create(REPLICA_SET, "web", set.clone());
-    situation.rest();
+    situation.settle();
     for round in 0..3 {
-        match if round == 0 { dice.variant(6) } else { dice.below(8) } {
-            0 => situation.pick(POD, "app=web", dice.below(4)).merge(
+        match if round == 0 { rng.variant(6) } else { rng.below(8) } {
+            0 => situation.pick(POD, "app=web", rng.below(4)).merge(
                 POD,
                 "$NAME",
-                labelled(dice.pick(&["api", "debug"])),
+                app_label_patch(rng.pick(&["api", "debug"])),
             ),
-            1 => situation.merge(POD, "other", labelled("web")),
-            2 => situation.pick(POD, "app=web", dice.below(4)).delete(POD, "$NAME"),
+            1 => situation.merge(POD, "other", app_label_patch("web")),
+            2 => situation.pick(POD, "app=web", rng.below(4)).delete(POD, "$NAME"),
             3 => {
-                let template = template(round + 2, dice.one_in(2));
+                let template = template(round + 2, rng.one_in(2));
                 replicas += 1;
                 set_spec(
                     situation,
@@ -41,7 +41,7 @@ pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
             }
             4 if round == 0 => {
                 situation.delete_with(REPLICA_SET, "web", "Orphan");
-                situation.rest();
+                situation.settle();
                 situation.create(REPLICA_SET, "web", set.clone());
             }
             5 if round == 0 => {
@@ -50,27 +50,27 @@ pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
             4 => {
                 let patch =
                     json!({"metadata": {"ownerReferences": null, "labels": {"app": "debug"}}});
-                situation.pick(POD, "app=web", dice.below(4)).merge(POD, "$NAME", patch);
+                situation.pick(POD, "app=web", rng.below(4)).merge(POD, "$NAME", patch);
             }
             _ => {
-                replicas = (replicas + 1 + dice.below(4)) % 5;
+                replicas = (replicas + 1 + rng.below(4)) % 5;
                 scale(situation, REPLICA_SET, "web", replicas);
             }
         }
-        situation.rest();
+        situation.settle();
     }
 }
 
 fn template(version: usize, gets_ready: bool) -> Value {
-    costing(pod("web", version, gets_ready), i32::try_from(version).unwrap_or_default())
+    with_deletion_cost(pod("web", version, gets_ready), i32::try_from(version).unwrap_or_default())
 }
 
-fn costing(mut pod: Value, cost: i32) -> Value {
+fn with_deletion_cost(mut pod: Value, cost: i32) -> Value {
     pod["metadata"]["annotations"] =
         json!({"controller.kubernetes.io/pod-deletion-cost": cost.to_string()});
     pod
 }
 
-fn labelled(app: &str) -> Value {
+fn app_label_patch(app: &str) -> Value {
     json!({"metadata": {"labels": {"app": app}}})
 }

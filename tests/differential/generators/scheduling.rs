@@ -4,23 +4,27 @@ use super::*;
 
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    let node = dice.pick(&["n1", "n2", "n3"]);
-    situation.create(POD, "anchor", pinned("anchor", json!({"nodeSelector": {HOSTNAME: node}})));
-    situation.rest();
-    match dice.variant(6) {
-        0 => unfit(situation, dice),
-        1 => affinity(situation, dice, node),
-        2 => spreading(situation, dice),
-        3 => gates(situation, dice),
-        4 => binding(situation, dice),
-        _ => priority(situation, dice),
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let node = rng.pick(&["n1", "n2", "n3"]);
+    situation.create(
+        POD,
+        "anchor",
+        pinned_pod("anchor", json!({"nodeSelector": {HOSTNAME: node}})),
+    );
+    situation.settle();
+    match rng.variant(6) {
+        0 => unschedulable_steps(situation, rng),
+        1 => affinity_steps(situation, rng, node),
+        2 => topology_spread_steps(situation, rng),
+        3 => scheduling_gate_steps(situation, rng),
+        4 => binding_steps(situation, rng),
+        _ => preemption_steps(situation, rng),
     }
-    situation.rest();
+    situation.settle();
 }
 
-/// A pod for which at most one node is possible.
-fn pinned(app: &str, mut spec: Value) -> Value {
+/// A pod that fits on at most one node.
+fn pinned_pod(app: &str, mut spec: Value) -> Value {
     let mut pod = pod(app, 1, true);
     spec["containers"] = pod["spec"]["containers"].take();
     pod["spec"] = spec;
@@ -28,112 +32,121 @@ fn pinned(app: &str, mut spec: Value) -> Value {
     pod
 }
 
-fn on_nodes(operator: &str, names: Value) -> Value {
+fn node_affinity(operator: &str, names: Value) -> Value {
     let terms =
         json!([{"matchExpressions": [{"key": HOSTNAME, "operator": operator, "values": names}]}]);
     json!({"affinity": {"nodeAffinity": {REQUIRED: {"nodeSelectorTerms": terms}}}})
 }
 
-fn unfit(situation: &mut Situation, dice: &mut Dice) {
-    let mut large = pinned("large", json!({}));
-    let requests = dice.among(json!([{"cpu": "64"}, {"memory": "1Ti"}, {"cpu": "64", "memory": "1Ti"}, {"example.com/gpu": "1"}]));
+fn unschedulable_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let mut large = pinned_pod("large", json!({}));
+    let requests = rng.pick_json(json!([{"cpu": "64"}, {"memory": "1Ti"}, {"cpu": "64", "memory": "1Ti"}, {"example.com/gpu": "1"}]));
     large["spec"]["containers"][0]["resources"] = json!({"limits": requests});
     situation.create(POD, "large", large);
-    let selector = dice.among(
-        json!([{"nodeSelector": {"disk": "ssd"}}, on_nodes("NotIn", json!(["n1", "n2", "n3"]))]),
+    let selector = rng.pick_json(
+        json!([{"nodeSelector": {"disk": "ssd"}}, node_affinity("NotIn", json!(["n1", "n2", "n3"]))]),
     );
-    situation.create(POD, "picky", pinned("picky", selector));
-    situation.create(POD, "admin", pinned("admin", json!({"nodeSelector": {HOSTNAME: "cp-1"}})));
-    situation.rest();
-    let toleration = json!({"key": "node-role.kubernetes.io/control-plane", "operator": "Exists", "effect": dice.pick(&["NoSchedule", "NoExecute"])});
+    situation.create(POD, "picky", pinned_pod("picky", selector));
+    situation.create(
+        POD,
+        "admin",
+        pinned_pod("admin", json!({"nodeSelector": {HOSTNAME: "cp-1"}})),
+    );
+    situation.settle();
+    let toleration = json!({"key": "node-role.kubernetes.io/control-plane", "operator": "Exists", "effect": rng.pick(&["NoSchedule", "NoExecute"])});
     let patch = json!([{"op": "add", "path": "/spec/tolerations/-", "value": toleration}]);
     situation.patch(crate::situation::JSON_PATCH, POD, "admin", patch);
 }
 
-fn affinity(situation: &mut Situation, dice: &mut Dice, node: &str) {
+fn affinity_steps(situation: &mut TestCase, rng: &mut SplitMix64, node: &str) {
     let term = |app: &str| json!({REQUIRED: [{"labelSelector": {"matchLabels": {"app": app}}, "topologyKey": HOSTNAME}]});
-    let wanted = dice.pick(&["anchor", "absent"]);
+    let target_app = rng.pick(&["anchor", "absent"]);
     situation.create(
         POD,
         "friend",
-        pinned("friend", json!({"affinity": {"podAffinity": term(wanted)}})),
+        pinned_pod("friend", json!({"affinity": {"podAffinity": term(target_app)}})),
     );
-    situation.rest();
-    let mut spec = on_nodes("In", json!([node, dice.pick(&["n1", "n2", "n3"])]));
+    situation.settle();
+    let mut spec = node_affinity("In", json!([node, rng.pick(&["n1", "n2", "n3"])]));
     spec["affinity"]["podAntiAffinity"] = term("anchor");
-    situation.create(POD, "rival", pinned("rival", spec));
-    situation.rest();
+    situation.create(POD, "rival", pinned_pod("rival", spec));
+    situation.settle();
     situation.delete(POD, "anchor");
 }
 
-fn spreading(situation: &mut Situation, dice: &mut Dice) {
+fn topology_spread_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut pod = pod("web", 1, true);
     let selector = json!({"matchLabels": {"app": "web"}});
-    if dice.one_in(3) {
+    if rng.one_in(3) {
         pod["spec"]["affinity"] = json!({"podAntiAffinity": {REQUIRED: [{"labelSelector": selector, "topologyKey": HOSTNAME}]}});
     } else {
         // Unless taints are honoured, the empty control plane node counts as a domain.
         pod["spec"]["topologySpreadConstraints"] = json!([{
-            "maxSkew": 1, "topologyKey": dice.pick(&[HOSTNAME, HOSTNAME, "topology.kubernetes.io/zone"]),
+            "maxSkew": 1, "topologyKey": rng.pick(&[HOSTNAME, HOSTNAME, "topology.kubernetes.io/zone"]),
             "whenUnsatisfiable": "DoNotSchedule", "labelSelector": selector,
-            "nodeTaintsPolicy": dice.pick(&["Honor", "Ignore"]),
+            "nodeTaintsPolicy": rng.pick(&["Honor", "Ignore"]),
         }]);
     }
     situation.create(REPLICA_SET, "web", workload(3, pod));
-    situation.rest();
-    scale(situation, REPLICA_SET, "web", 4 + dice.below(2));
+    situation.settle();
+    scale(situation, REPLICA_SET, "web", 4 + rng.below(2));
 }
 
-fn gates(situation: &mut Situation, dice: &mut Dice) {
+fn scheduling_gate_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let gates = json!([{"name": "example.com/quota"}, {"name": "example.com/review"}]);
-    situation.create(POD, "gated", pinned("gated", json!({"schedulingGates": gates})));
-    situation.rest();
-    let node = dice.pick(&["n1", "n2", "n3", "n9"]);
+    situation.create(POD, "gated", pinned_pod("gated", json!({"schedulingGates": gates})));
+    situation.settle();
+    let node = rng.pick(&["n1", "n2", "n3", "n9"]);
     set_spec(
         situation,
         POD,
         "gated",
-        json!({"nodeSelector": {HOSTNAME: node}, "schedulingGates": [gates[dice.below(2)]]}),
+        json!({"nodeSelector": {HOSTNAME: node}, "schedulingGates": [gates[rng.below(2)]]}),
     );
-    situation.rest();
+    situation.settle();
     set_spec(situation, POD, "gated", json!({"schedulingGates": gates}));
     set_spec(situation, POD, "gated", json!({"schedulingGates": null}));
 }
 
-fn binding(situation: &mut Situation, dice: &mut Dice) {
-    situation.create(POD, "manual", pinned("manual", json!({"schedulerName": "nobody"})));
+fn binding_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+    situation.create(POD, "manual", pinned_pod("manual", json!({"schedulerName": "nobody"})));
     situation.create(
         POD,
         "direct",
-        pinned("direct", json!({"nodeName": dice.pick(&["n1", "n3", "cp-1"])})),
+        pinned_pod("direct", json!({"nodeName": rng.pick(&["n1", "n3", "cp-1"])})),
     );
-    situation.rest();
-    for name in ["manual", dice.pick(&["manual", "anchor", "absent"])] {
-        let target = json!({"kind": "Node", "name": dice.pick(&["n1", "n2", "cp-1"])});
+    situation.settle();
+    for name in ["manual", rng.pick(&["manual", "anchor", "absent"])] {
+        let target = json!({"kind": "Node", "name": rng.pick(&["n1", "n2", "cp-1"])});
         let binding = json!({"apiVersion": "v1", "kind": "Binding", "metadata": {"name": name}, "target": target});
         situation.send("POST", POD, &format!("{name}/binding"), binding);
     }
 }
 
-/// An important pod that cannot stand the anchor. Only that pod, of this namespace, can be its victim.
-fn priority(situation: &mut Situation, dice: &mut Dice) {
-    let policy = dice.pick(&["PreemptLowerPriority", "PreemptLowerPriority", "Never"]);
-    situation.create(POD, "early", pinned("early", json!({"priorityClassName": "$NS"})));
+/// Creates a high-priority pod with anti-affinity to one pod in this namespace, which is thus its only
+/// possible victim.
+fn preemption_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let policy = rng.pick(&["PreemptLowerPriority", "PreemptLowerPriority", "Never"]);
+    situation.create(POD, "early", pinned_pod("early", json!({"priorityClassName": "$NS"})));
     situation.create(
         PRIORITY_CLASS,
         "$NS",
-        json!({"value": dice.pick(&[10, 1000]), "preemptionPolicy": policy}),
+        json!({"value": rng.pick(&[10, 1000]), "preemptionPolicy": policy}),
     );
-    let node = dice.pick(&["n1", "n2", "n3"]);
-    situation.create(POD, "victim", pinned("victim", json!({"nodeSelector": {HOSTNAME: node}})));
-    situation.rest();
+    let node = rng.pick(&["n1", "n2", "n3"]);
+    situation.create(
+        POD,
+        "victim",
+        pinned_pod("victim", json!({"nodeSelector": {HOSTNAME: node}})),
+    );
+    situation.settle();
     let term =
         json!({"labelSelector": {"matchLabels": {"app": "victim"}}, "topologyKey": HOSTNAME});
     let affinity = json!({"podAntiAffinity": {REQUIRED: [term]}});
     let spec =
         json!({"priorityClassName": "$NS", "nodeSelector": {HOSTNAME: node}, "affinity": affinity});
-    situation.create(POD, "urgent", pinned("urgent", spec));
+    situation.create(POD, "urgent", pinned_pod("urgent", spec));
     if policy != "Never" {
-        situation.rest_until(POD, "urgent", "/status/phase", json!("Running"));
+        situation.wait_until(POD, "urgent", "/status/phase", json!("Running"));
     }
 }

@@ -2,72 +2,73 @@
 
 use super::*;
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    if dice.variant(3) == 0 {
-        without_selector(situation, dice)
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    if rng.variant(3) == 0 {
+        without_selector(situation, rng)
     } else {
-        with_selector(situation, dice)
+        with_selector(situation, rng)
     }
 }
 
-fn with_selector(situation: &mut Situation, dice: &mut Dice) {
+fn with_selector(situation: &mut TestCase, rng: &mut SplitMix64) {
     for (name, app) in [("alpha", "web"), ("beta", "web"), ("gamma", "api")] {
-        let mut pod = pod(app, 1, name == "alpha" || dice.one_in(2));
-        if !dice.one_in(4) {
+        let mut pod = pod(app, 1, name == "alpha" || rng.one_in(2));
+        if !rng.one_in(4) {
             pod["spec"]["containers"][0]["ports"] =
-                json!([{"name": "http", "containerPort": dice.pick(&[8080, 8080, 9090])}]);
+                json!([{"name": "http", "containerPort": rng.pick(&[8080, 8080, 9090])}]);
         }
-        if dice.one_in(2) {
+        if rng.one_in(2) {
             pod["spec"]["hostname"] = json!(name);
             pod["spec"]["subdomain"] = json!("web");
         }
         situation.create(POD, name, pod);
     }
-    situation.rest();
-    let mut spec = dice
-        .among(json!([{}, {"clusterIP": "None"}, {"type": "NodePort"}, {"type": "LoadBalancer"}]));
+    situation.settle();
+    let mut spec = rng.pick_json(
+        json!([{}, {"clusterIP": "None"}, {"type": "NodePort"}, {"type": "LoadBalancer"}]),
+    );
     spec["selector"] = json!({"app": "web"});
-    spec["ports"] = ports(dice);
+    spec["ports"] = random_ports(rng);
     situation.create(SERVICE, "web", json!({"spec": spec}));
-    situation.rest();
+    situation.settle();
     for _ in 0..3 {
-        let name = dice.pick(&["alpha", "beta", "gamma"]);
-        match dice.below(8) {
-            0 => set_spec(situation, SERVICE, "web", json!({"selector": {"app": dice.pick(&["api", "nothing"])}})),
+        let name = rng.pick(&["alpha", "beta", "gamma"]);
+        match rng.below(8) {
+            0 => set_spec(situation, SERVICE, "web", json!({"selector": {"app": rng.pick(&["api", "nothing"])}})),
             1 => set_spec(situation, SERVICE, "web", json!({"publishNotReadyAddresses": true})),
-            2 => set_spec(situation, SERVICE, "web", json!({"ports": ports(dice)})),
+            2 => set_spec(situation, SERVICE, "web", json!({"ports": random_ports(rng)})),
             3 => situation.merge(POD, name, json!({"metadata": {"labels": {"app": if name == "gamma" { "web" } else { "api" }}}})),
             4 => situation.delete(POD, name),
             5 => situation.merge(SERVICE, "web", json!({"metadata": {"labels": {"tier": name}}})),
-            6 => set_spec(situation, SERVICE, "web", json!({"type": dice.pick(&["ClusterIP", "NodePort"])})),
+            6 => set_spec(situation, SERVICE, "web", json!({"type": rng.pick(&["ClusterIP", "NodePort"])})),
             _ => set_spec(situation, SERVICE, "web", json!({"sessionAffinity": "ClientIP"})),
         }
-        situation.rest();
+        situation.settle();
     }
-    if dice.one_in(3) {
+    if rng.one_in(3) {
         situation.delete(SERVICE, "web");
-        situation.rest();
+        situation.settle();
     }
 }
 
-fn ports(dice: &mut Dice) -> Value {
-    dice.among(json!([
+fn random_ports(rng: &mut SplitMix64) -> Value {
+    rng.pick_json(json!([
         [{"port": 80}],
         [{"port": 80, "targetPort": "http"}],
         [{"name": "http", "port": 80, "targetPort": "http", "appProtocol": "http"}, {"name": "dns", "port": 53, "protocol": "UDP"}],
     ]))
 }
 
-fn without_selector(situation: &mut Situation, dice: &mut Dice) {
-    let mut spec = dice.among(json!([{}, {"clusterIP": "None"}]));
+fn without_selector(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let mut spec = rng.pick_json(json!([{}, {"clusterIP": "None"}]));
     spec["ports"] = json!([{"name": "sql", "port": 5432}]);
     situation.create(SERVICE, "db", json!({"spec": spec}));
-    situation.create(ENDPOINTS, "db", json!({"subsets": subsets(dice)}));
-    situation.rest();
-    situation.merge(ENDPOINTS, "db", json!({"subsets": subsets(dice)}));
-    situation.rest();
+    situation.create(ENDPOINTS, "db", json!({"subsets": random_subsets(rng)}));
+    situation.settle();
+    situation.merge(ENDPOINTS, "db", json!({"subsets": random_subsets(rng)}));
+    situation.settle();
     let label = |name: &str, value: &str| json!({"metadata": {"labels": {name: value}}});
-    match dice.below(5) {
+    match rng.below(5) {
         0 => situation.merge(
             ENDPOINTS,
             "db",
@@ -89,21 +90,21 @@ fn without_selector(situation: &mut Situation, dice: &mut Dice) {
             situation.create(SLICE, "db-own", slice);
         }
     }
-    situation.rest();
+    situation.settle();
     situation.delete(SERVICE, "db");
-    situation.rest();
+    situation.settle();
 }
 
 /// The addresses are reserved for documentation, and nothing connects to them.
-fn subsets(dice: &mut Dice) -> Value {
+fn random_subsets(rng: &mut SplitMix64) -> Value {
     let address = |host: usize| json!({"ip": format!("192.0.2.{host}")});
     let ports = |port: u16| json!([{"name": "sql", "port": port}]);
-    let ready: Vec<Value> = (1..=1 + dice.below(2)).map(address).collect();
+    let ready: Vec<Value> = (1..=1 + rng.below(2)).map(address).collect();
     let mut subsets = vec![json!({"addresses": ready, "ports": ports(5432)})];
-    if dice.one_in(2) {
+    if rng.one_in(2) {
         subsets[0]["notReadyAddresses"] = json!([address(5)]);
     }
-    if dice.one_in(3) {
+    if rng.one_in(3) {
         subsets.push(json!({"addresses": [address(7)], "ports": ports(5433)}));
     }
     subsets.into()

@@ -2,20 +2,20 @@
 
 use super::*;
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    let has_claims = dice.variant(4) == 0;
-    let mut replicas = if has_claims { 2 } else { 1 + dice.below(3) };
-    let mut set = workload(replicas, pod("db", 1, has_claims || !dice.one_in(6)));
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let has_claims = rng.variant(4) == 0;
+    let mut replicas = if has_claims { 2 } else { 1 + rng.below(3) };
+    let mut set = workload(replicas, pod("db", 1, has_claims || !rng.one_in(6)));
     set["spec"]["serviceName"] = json!("db");
-    set["spec"]["podManagementPolicy"] = json!(dice.pick(&["OrderedReady", "Parallel"]));
+    set["spec"]["podManagementPolicy"] = json!(rng.pick(&["OrderedReady", "Parallel"]));
     if has_claims {
-        return with_claims(situation, dice, set);
+        return with_claims(situation, rng, set);
     }
-    set["spec"]["updateStrategy"] = strategy(dice);
+    set["spec"]["updateStrategy"] = random_strategy(rng);
     situation.create(STATEFUL_SET, "db", set.clone());
-    situation.rest();
+    situation.settle();
     for round in 0..4 {
-        match if round == 0 { dice.below(2) } else { dice.below(9) } {
+        match if round == 0 { rng.below(2) } else { rng.below(9) } {
             action @ (0 | 1) => {
                 let template = pod("db", round + 2, action == 1);
                 set_spec(situation, STATEFUL_SET, "db", json!({"template": template}));
@@ -26,25 +26,30 @@ pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
                 "db",
                 json!({"template": set["spec"]["template"]}),
             ),
-            3 => set_spec(situation, STATEFUL_SET, "db", json!({"updateStrategy": strategy(dice)})),
-            4 | 5 => situation.pick(POD, "app=db", dice.below(3)).delete(POD, "$NAME"),
+            3 => set_spec(
+                situation,
+                STATEFUL_SET,
+                "db",
+                json!({"updateStrategy": random_strategy(rng)}),
+            ),
+            4 | 5 => situation.pick(POD, "app=db", rng.below(3)).delete(POD, "$NAME"),
             6 => set_spec(
                 situation,
                 STATEFUL_SET,
                 "db",
-                json!({"ordinals": {"start": 1 + dice.below(2)}}),
+                json!({"ordinals": {"start": 1 + rng.below(2)}}),
             ),
             _ => {
-                replicas = (replicas + 1 + dice.below(3)) % 4;
+                replicas = (replicas + 1 + rng.below(3)) % 4;
                 scale(situation, STATEFUL_SET, "db", replicas);
             }
         }
-        situation.rest();
+        situation.settle();
     }
 }
 
-fn strategy(dice: &mut Dice) -> Value {
-    match dice.below(5) {
+fn random_strategy(rng: &mut SplitMix64) -> Value {
+    match rng.below(5) {
         0 => json!({"type": "OnDelete", "rollingUpdate": null}),
         choice => {
             json!({"type": "RollingUpdate", "rollingUpdate": {"partition": choice.saturating_sub(2)}})
@@ -53,36 +58,36 @@ fn strategy(dice: &mut Dice) -> Value {
 }
 
 /// The claims are bound before the pods exist; otherwise the scheduler would race with the binder.
-fn with_claims(situation: &mut Situation, dice: &mut Dice, mut set: Value) {
+fn with_claims(situation: &mut TestCase, rng: &mut SplitMix64, mut set: Value) {
     for (ordinal, size) in ["1Gi", "2Gi"].into_iter().enumerate() {
         situation.create(VOLUME, &format!("$NS-{ordinal}"), volume(&ordinal.to_string(), size));
     }
-    situation.rest();
+    situation.settle();
     for (ordinal, size) in ["1Gi", "2Gi"].into_iter().enumerate() {
         situation.create(CLAIM, &format!("data-db-{ordinal}"), claim(size));
     }
     for name in ["data-db-0", "data-db-1"] {
-        situation.rest_until(CLAIM, name, "/status/phase", json!("Bound"));
+        situation.wait_until(CLAIM, name, "/status/phase", json!("Bound"));
     }
     let mut template = claim("1Gi");
     template["metadata"] = json!({"name": "data"});
     let mut retention = || {
         let policies = ["Retain", "Delete"];
-        json!({"whenScaled": dice.pick(&policies), "whenDeleted": dice.pick(&policies)})
+        json!({"whenScaled": rng.pick(&policies), "whenDeleted": rng.pick(&policies)})
     };
     set["spec"]["volumeClaimTemplates"] = json!([template]);
     set["spec"]["persistentVolumeClaimRetentionPolicy"] = retention();
     situation.create(STATEFUL_SET, "db", set);
-    situation.rest();
+    situation.settle();
     scale(situation, STATEFUL_SET, "db", 1);
-    situation.rest();
+    situation.settle();
     set_spec(
         situation,
         STATEFUL_SET,
         "db",
         json!({"persistentVolumeClaimRetentionPolicy": retention()}),
     );
-    situation.rest();
-    situation.delete_with(STATEFUL_SET, "db", dice.pick(&["Background", "Background", "Orphan"]));
-    situation.rest();
+    situation.settle();
+    situation.delete_with(STATEFUL_SET, "db", rng.pick(&["Background", "Background", "Orphan"]));
+    situation.settle();
 }

@@ -2,24 +2,24 @@
 
 use super::*;
 
-pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
-    let (kind, valid, changes) = match dice.variant(8) {
-        0 | 1 => pods(),
-        2 => deployments(),
-        3 => stateful_sets(),
-        4 => jobs(),
-        5 => cron_jobs(),
-        6 => services(),
-        _ => claims(),
+pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
+    let (kind, valid, changes) = match rng.variant(8) {
+        0 | 1 => pod_cases(),
+        2 => deployment_cases(),
+        3 => stateful_set_cases(),
+        4 => job_cases(),
+        5 => cron_job_cases(),
+        6 => service_cases(),
+        _ => claim_cases(),
     };
     situation.create(kind, "valid", valid.clone());
-    // Its controllers finish writing before it is patched.
-    situation.rest();
+    // Let the controllers finish writing before the object is patched.
+    situation.settle();
     let mut changes = crate::elements(&changes).to_vec();
     for _ in 0..5 {
-        let change = changes.swap_remove(dice.below(changes.len()));
+        let change = changes.swap_remove(rng.below(changes.len()));
         let (pointer, value) = (crate::text(&change[0]), change[1].clone());
-        if dice.one_in(3) {
+        if rng.one_in(3) {
             let patch = json!([{"op": "add", "path": pointer, "value": value}]);
             situation.patch(crate::situation::JSON_PATCH, kind, "valid?dryRun=All", patch);
         } else {
@@ -31,13 +31,13 @@ pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
             situation.create(kind, "changed?dryRun=All", changed);
         }
     }
-    situation.create(kind, dice.pick(&["Upper", "under_score", "valid", ""]), valid);
+    situation.create(kind, rng.pick(&["Upper", "under_score", "valid", ""]), valid);
 }
 
 /// A kind, a valid object, and pairs of a JSON pointer and a value.
-type Cases = (Kind, Value, Value);
+type Cases = (ResourceKind, Value, Value);
 
-fn pods() -> Cases {
+fn pod_cases() -> Cases {
     let mut valid = pod("web", 1, true);
     valid["spec"]["schedulerName"] = json!("nobody");
     let changes = json!([
@@ -57,7 +57,7 @@ fn pods() -> Cases {
     (POD, valid, changes)
 }
 
-fn deployments() -> Cases {
+fn deployment_cases() -> Cases {
     let mut valid = workload(1, pod("web", 1, true));
     valid["spec"]["paused"] = json!(true);
     let changes = json!([
@@ -74,7 +74,7 @@ fn deployments() -> Cases {
     (DEPLOYMENT, valid, changes)
 }
 
-fn stateful_sets() -> Cases {
+fn stateful_set_cases() -> Cases {
     let changes = json!([
         ["/spec/serviceName", "other"],
         ["/spec/podManagementPolicy", "Random"],
@@ -94,7 +94,7 @@ fn job_spec() -> Value {
     json!({"suspend": true, "template": template})
 }
 
-fn jobs() -> Cases {
+fn job_cases() -> Cases {
     let changes = json!([
         ["/spec/parallelism", -1],
         ["/spec/parallelism", 3],
@@ -108,7 +108,7 @@ fn jobs() -> Cases {
     (JOB, json!({"spec": job_spec()}), changes)
 }
 
-fn cron_jobs() -> Cases {
+fn cron_job_cases() -> Cases {
     let valid = json!({"spec": {"schedule": "0 3 * * *", "suspend": true, "jobTemplate": {"spec": job_spec()}}});
     let changes = json!([
         ["/spec/schedule", "0 3 * *"],
@@ -123,7 +123,7 @@ fn cron_jobs() -> Cases {
     (CRON_JOB, valid, changes)
 }
 
-fn services() -> Cases {
+fn service_cases() -> Cases {
     let changes = json!([
         ["/spec/ports", []],
         ["/spec/ports", [{"port": 80}, {"port": 443}]],
@@ -139,7 +139,7 @@ fn services() -> Cases {
     (SERVICE, json!({"spec": {"ports": [{"port": 80}]}}), changes)
 }
 
-fn claims() -> Cases {
+fn claim_cases() -> Cases {
     let changes = json!([
         ["/spec/resources/requests/storage", "0"],
         ["/spec/resources/requests/storage", "1.5Gi"],

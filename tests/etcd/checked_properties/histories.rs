@@ -1,4 +1,4 @@
-//! Client histories that are wrong in one way each, and a long one that is right.
+//! Tests of the history checker: client histories with one violation each, and a long valid one.
 
 use prova::kernel::{SimTime, Slot, Span};
 use prova::wire::etcd::{
@@ -10,19 +10,19 @@ use prova::wire::etcd_load_messages::ClientNote;
 use super::*;
 
 const KEY: &str = "/load/k";
-const NOTHING: [&str; 0] = [];
+const NO_VIOLATIONS: [&str; 0] = [];
 
-impl Stage {
-    fn note(&mut self, note: &ClientNote) {
+impl CheckHarness {
+    fn record(&mut self, note: &ClientNote) {
         self.checks.on_client_note(note, |_| None);
     }
 
     fn send(&mut self, id: u64, request: EtcdRequest) {
-        self.note(&ClientNote::Sent(id, Slot(0), request));
+        self.record(&ClientNote::Sent(id, Slot(0), request));
     }
 
-    fn answer(&mut self, id: u64, response: EtcdResponse) {
-        self.note(&ClientNote::Ended(id, Some(Ok(response))));
+    fn respond(&mut self, id: u64, response: EtcdResponse) {
+        self.record(&ClientNote::Ended(id, Some(Ok(response))));
     }
 
     /// Sends a put of the value `v2` for revision 2, and so on.
@@ -33,7 +33,7 @@ impl Stage {
 
     fn acknowledge(&mut self, revision: i64) {
         let done = PutResponse { header: ResponseHeader::at(revision), prev_kv: None };
-        self.answer(revision.cast_unsigned(), EtcdResponse::Put(done));
+        self.respond(revision.cast_unsigned(), EtcdResponse::Put(done));
     }
 
     fn write(&mut self, revision: i64) {
@@ -47,162 +47,186 @@ impl Stage {
         self.send(0, EtcdRequest::Range(read));
     }
 
-    /// Answers the read at a revision with the value of another, or of the same.
-    fn find(&mut self, revision: i64, of: i64) {
-        let (header, kvs) = (ResponseHeader::at(revision), vec![version(of)]);
-        self.answer(0, EtcdResponse::Range(RangeResponse { header, kvs, more: false, count: 1 }));
+    /// Responds to the read at `revision` with the value written at `value_revision`.
+    fn respond_to_get(&mut self, revision: i64, value_revision: i64) {
+        let (header, kvs) = (ResponseHeader::at(revision), vec![key_value_at(value_revision)]);
+        self.respond(0, EtcdResponse::Range(RangeResponse { header, kvs, more: false, count: 1 }));
     }
 }
 
-fn version(revision: i64) -> Arc<KeyValue> {
-    pair(KEY, &format!("v{revision}"), revision)
+fn key_value_at(revision: i64) -> Arc<KeyValue> {
+    key_value(KEY, &format!("v{revision}"), revision)
 }
 
-/// What breaks when this follows acknowledged writes of the revisions 2, 3 and 4.
-fn after(act: impl FnOnce(&mut Stage)) -> Vec<String> {
-    let mut stage = Stage::new();
-    (2..=4).for_each(|revision| stage.write(revision));
-    act(&mut stage);
-    stage.broken()
+/// Runs `action` after acknowledged writes of revisions 2, 3 and 4, and returns the violated properties.
+fn violations_after(action: impl FnOnce(&mut CheckHarness)) -> Vec<String> {
+    let mut harness = CheckHarness::new();
+    (2..=4).for_each(|revision| harness.write(revision));
+    action(&mut harness);
+    harness.violations()
 }
 
 #[test]
-fn only_a_serializable_read_may_be_stale_and_none_wrong() {
-    let read = |serializable, revision, of| {
-        after(|it| {
-            it.send_get(serializable);
-            it.find(revision, of);
+fn only_serializable_reads_may_be_stale_and_no_read_may_be_wrong() {
+    let read = |serializable, revision, value_revision| {
+        violations_after(|harness| {
+            harness.send_get(serializable);
+            harness.respond_to_get(revision, value_revision);
         })
     };
-    assert_eq!(read(false, 4, 4), NOTHING);
+    assert_eq!(read(false, 4, 4), NO_VIOLATIONS);
     assert_eq!(read(false, 3, 3), ["linearizability"]);
     assert_eq!(read(false, 4, 3), ["linearizability"]);
     assert_eq!(read(false, 5, 4), ["linearizability"]);
-    assert_eq!(read(true, 3, 3), NOTHING);
+    assert_eq!(read(true, 3, 3), NO_VIOLATIONS);
     assert_eq!(read(true, 3, 2), ["serializable-reads"]);
-    let concurrent = after(|it| {
-        it.send_get(false);
-        it.write(5);
-        it.find(4, 4);
+    let concurrent = violations_after(|harness| {
+        harness.send_get(false);
+        harness.write(5);
+        harness.respond_to_get(4, 4);
     });
-    assert_eq!(concurrent, NOTHING);
+    assert_eq!(concurrent, NO_VIOLATIONS);
 }
 
 #[test]
 fn a_write_takes_effect_once_and_is_never_lost() {
-    assert_eq!(after(|it| it.commit(&put(KEY, "v3"))), ["linearizability"]);
-    let uncommitted = after(|it| {
-        it.send_put(5);
-        it.acknowledge(5);
+    assert_eq!(violations_after(|harness| harness.commit(&put(KEY, "v3"))), ["linearizability"]);
+    let uncommitted = violations_after(|harness| {
+        harness.send_put(5);
+        harness.acknowledge(5);
     });
     assert_eq!(uncommitted, ["no-lost-writes", "linearizability"]);
-    let lost = after(|it| it.change(2, |third| third.lead(2)));
+    let lost = violations_after(|harness| harness.update_member(2, |third| third.become_leader(2)));
     assert_eq!(lost, ["leader-completeness", "no-lost-writes"]);
 }
 
 #[test]
-fn ten_thousand_operations_with_timed_out_writes_are_checked_to_the_last() {
-    let mut stage = Stage::new();
+fn long_history_with_timed_out_writes_is_fully_checked() {
+    let mut harness = CheckHarness::new();
     let last = 5_001;
     for revision in 2..=last {
-        stage.send_put(revision);
+        harness.send_put(revision);
         let times_out = revision % 3 == 0;
         if times_out {
-            stage.note(&ClientNote::Ended(revision.cast_unsigned(), None));
+            harness.record(&ClientNote::Ended(revision.cast_unsigned(), None));
         }
-        stage.commit(&put(KEY, &format!("v{revision}")));
+        harness.commit(&put(KEY, &format!("v{revision}")));
         if !times_out {
-            stage.acknowledge(revision);
+            harness.acknowledge(revision);
         }
-        stage.send_get(false);
-        stage.find(revision, revision);
+        harness.send_get(false);
+        harness.respond_to_get(revision, revision);
     }
-    let requests = stage.checks.requests();
+    let requests = harness.checks.requests();
     assert_eq!((requests.answered + requests.failed, requests.failed), (10_000, 1_667));
-    assert_eq!(stage.broken(), NOTHING);
-    assert!(stage.checks.reached_situations().any(|it| it.name() == "timed-out-write-applied"));
+    assert_eq!(harness.violations(), NO_VIOLATIONS);
+    assert!(
+        harness.checks.reached_situations().any(|goal| goal.name() == "timed-out-write-applied")
+    );
     // The last write timed out, but a read has seen it.
-    stage.send_get(false);
-    stage.find(last - 1, last - 1);
-    assert_eq!(stage.broken(), ["linearizability"]);
+    harness.send_get(false);
+    harness.respond_to_get(last - 1, last - 1);
+    assert_eq!(harness.violations(), ["linearizability"]);
 }
 
 #[test]
-fn a_lease_ends_early_only_on_request_or_by_a_wrong_clock() {
-    let revoke = |seconds, before: fn(&mut Stage)| {
-        after(|it| {
-            it.send(9, EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl: 5, id: 7 }));
-            it.commit(&Mutation::LeaseGrant { id: 7, ttl: 5 });
+fn lease_may_end_early_only_by_revocation_or_clock_drift() {
+    let revoke = |seconds, before: fn(&mut CheckHarness)| {
+        violations_after(|harness| {
+            harness.send(9, EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl: 5, id: 7 }));
+            harness.commit(&Mutation::LeaseGrant { id: 7, ttl: 5 });
             let granted = LeaseGrantResponse { id: 7, ttl: 5, ..LeaseGrantResponse::default() };
-            it.answer(9, EtcdResponse::LeaseGrant(granted));
-            before(it);
-            it.checks.advance_to(SimTime::from_secs(seconds));
-            it.commit(&Mutation::LeaseRevoke(7));
+            harness.respond(9, EtcdResponse::LeaseGrant(granted));
+            before(harness);
+            harness.checks.advance_to(SimTime::from_secs(seconds));
+            harness.commit(&Mutation::LeaseRevoke(7));
         })
     };
-    assert_eq!(revoke(5, |_| {}), NOTHING);
+    assert_eq!(revoke(5, |_| {}), NO_VIOLATIONS);
     assert_eq!(revoke(4, |_| {}), ["lease-expiry"]);
-    assert_eq!(revoke(4, |it| it.send(10, EtcdRequest::LeaseRevoke(7))), NOTHING);
-    assert_eq!(revoke(4, |it| drift(it, 0, 1_000)), ["lease-expiry (clock_drift)"]);
-    assert_eq!(revoke(4, |it| drift(it, 0, 999)), ["lease-expiry"]);
-    assert_eq!(revoke(4, |it| drift(it, 2, 1_000)), ["lease-expiry"]);
+    assert_eq!(revoke(4, |harness| harness.send(10, EtcdRequest::LeaseRevoke(7))), NO_VIOLATIONS);
+    assert_eq!(
+        revoke(4, |harness| add_clock_drift(harness, 0, 1_000)),
+        ["lease-expiry (clock_drift)"]
+    );
+    assert_eq!(revoke(4, |harness| add_clock_drift(harness, 0, 999)), ["lease-expiry"]);
+    assert_eq!(revoke(4, |harness| add_clock_drift(harness, 2, 1_000)), ["lease-expiry"]);
 }
 
-/// The clock of the member in a place gains so many milliseconds.
-fn drift(stage: &mut Stage, place: usize, millis: u64) {
-    stage.checks.on_fault(place, "clock_drift");
-    stage.change(place, |member| member.clock_ahead = Span::millis(millis));
+fn add_clock_drift(harness: &mut CheckHarness, index: usize, millis: u64) {
+    harness.checks.on_fault(index, "clock_drift");
+    harness.update_member(index, |member| member.clock_ahead = Span::millis(millis));
 }
 
 fn event(revision: i64) -> Event {
-    Event { kv: version(revision), prev_kv: (revision > 2).then(|| version(revision - 1)) }
+    Event {
+        kv: key_value_at(revision),
+        prev_kv: (revision > 2).then(|| key_value_at(revision - 1)),
+    }
 }
 
-/// What breaks when a watch from revision 2 gets these responses. Revision 5 writes two keys.
-fn watched(responses: Vec<Vec<Event>>) -> Vec<String> {
-    after(|it| {
+/// The properties violated when a watch from revision 2 gets these responses. Revision 5 writes two keys.
+fn watch_violations(responses: Vec<Vec<Event>>) -> Vec<String> {
+    violations_after(|harness| {
         let puts = [KEY, "/load/other"].map(|key| RequestOp::Put(PutRequest::new(key, "v5")));
         let txn = TxnRequest { success: puts.into(), ..TxnRequest::default() };
-        it.commit(&Mutation::Txn(Arc::new(txn)));
+        harness.commit(&Mutation::Txn(Arc::new(txn)));
         let all = WatchCreate::new(KeyRange::all());
-        it.note(&ClientNote::Watches(WatchCreate { start_revision: 2, prev_kv: true, ..all }));
+        harness.record(&ClientNote::Watches(WatchCreate {
+            start_revision: 2,
+            prev_kv: true,
+            ..all
+        }));
         for events in responses {
             let response = WatchResponse { events, revision: 4, ..WatchResponse::default() };
-            it.note(&ClientNote::Heard(Arc::new(response)));
+            harness.record(&ClientNote::Heard(Arc::new(response)));
         }
     })
 }
 
 #[test]
-fn a_watch_that_has_fallen_silent_is_found_when_it_is_cancelled() {
+fn missed_events_are_detected_when_a_watch_is_cancelled() {
     for (delivered, expected) in [(&[2, 3][..], &[][..]), (&[2], &["watch-reliable"])] {
-        let found = after(|it| {
+        let violations = violations_after(|harness| {
             let all = WatchCreate::new(KeyRange::all());
-            it.note(&ClientNote::Watches(WatchCreate { start_revision: 2, prev_kv: true, ..all }));
+            harness.record(&ClientNote::Watches(WatchCreate {
+                start_revision: 2,
+                prev_kv: true,
+                ..all
+            }));
             let events = delivered.iter().copied().map(event).collect();
             let last = WatchResponse { revision: 3, canceled: true, ..WatchResponse::default() };
             for response in [WatchResponse { events, ..WatchResponse::default() }, last] {
-                it.note(&ClientNote::Heard(Arc::new(response)));
+                harness.record(&ClientNote::Heard(Arc::new(response)));
             }
         });
-        assert_eq!(found, expected);
+        assert_eq!(violations, expected);
     }
 }
 
 #[test]
 fn each_guarantee_of_a_watch_is_checked() {
-    let of = |responses: &[&[i64]]| {
-        watched(responses.iter().map(|own| own.iter().copied().map(event).collect()).collect())
+    let violations = |responses: &[&[i64]]| {
+        watch_violations(
+            responses
+                .iter()
+                .map(|revisions| revisions.iter().copied().map(event).collect())
+                .collect(),
+        )
     };
-    assert_eq!(of(&[&[2, 3], &[4], &[]]), NOTHING);
-    assert_eq!(of(&[&[2, 4, 3]]), ["watch-ordered"]);
-    assert_eq!(of(&[&[2, 3], &[3, 4]]), ["watch-unique"]);
-    assert_eq!(of(&[&[2], &[4]]), ["watch-reliable"]);
-    assert_eq!(of(&[&[2], &[]]), ["watch-reliable"], "a progress notification passes events");
-    assert_eq!(of(&[&[2, 3, 4, 5]]), ["watch-atomic"]);
-    assert_eq!(of(&[&[3, 4]]), ["watch-resumable"]);
-    let forgetful = Event { prev_kv: None, ..event(3) };
-    assert_eq!(watched(vec![vec![event(2), forgetful]]), ["watch-prev-value"]);
-    let invented = Event { kv: pair(KEY, "never", 2), prev_kv: None };
-    assert_eq!(watched(vec![vec![invented]]), ["watch-reliable"]);
+    assert_eq!(violations(&[&[2, 3], &[4], &[]]), NO_VIOLATIONS);
+    assert_eq!(violations(&[&[2, 4, 3]]), ["watch-ordered"]);
+    assert_eq!(violations(&[&[2, 3], &[3, 4]]), ["watch-unique"]);
+    assert_eq!(violations(&[&[2], &[4]]), ["watch-reliable"]);
+    assert_eq!(
+        violations(&[&[2], &[]]),
+        ["watch-reliable"],
+        "a progress notification passes events"
+    );
+    assert_eq!(violations(&[&[2, 3, 4, 5]]), ["watch-atomic"]);
+    assert_eq!(violations(&[&[3, 4]]), ["watch-resumable"]);
+    let without_prev_kv = Event { prev_kv: None, ..event(3) };
+    assert_eq!(watch_violations(vec![vec![event(2), without_prev_kv]]), ["watch-prev-value"]);
+    let invented = Event { kv: key_value(KEY, "never", 2), prev_kv: None };
+    assert_eq!(watch_violations(vec![vec![invented]]), ["watch-reliable"]);
 }

@@ -1,5 +1,5 @@
-//! The checks of etcd's properties: each fails on a bad log or history that is made by hand, and whole
-//! runs with faults pass them.
+//! Tests of the etcd property checks: each fails on a crafted bad log or history, and all pass in full runs
+//! with faults.
 
 mod histories;
 mod logs;
@@ -12,15 +12,14 @@ use prova::observe::{EtcdChecks, InspectMember, ObservedMemberState, StoreBaseli
 use prova::raft::{Entry, HardState, Index, NodeId, Payload, Position, Role, Term, VoterSet};
 use prova::wire::etcd::{Command, KeyValue, Mutation, PutRequest};
 
-/// A member that does whatever a test says.
 #[derive(Clone)]
-struct Fake {
+struct FakeMember {
     id: u64,
     term: Term,
     role: Role,
     vote: Option<u64>,
     log: Vec<Entry<Arc<Command>>>,
-    /// How many entries are on its disk; all by default.
+    /// The number of entries on disk; all by default.
     synced: Option<Index>,
     commit: Index,
     applied: Index,
@@ -30,19 +29,19 @@ struct Fake {
     clock_ahead: Span,
 }
 
-impl Fake {
+impl FakeMember {
     fn append(&mut self, term: Term, mutation: Mutation) {
         let index = self.log.len() as u64 + 1;
         let payload = Payload::Normal(Arc::new(Command::new(index, mutation)));
         self.log.push(Entry { term, index, payload });
     }
 
-    fn lead(&mut self, term: Term) {
+    fn become_leader(&mut self, term: Term) {
         (self.term, self.role, self.vote) = (term, Role::Leader, Some(self.id));
     }
 }
 
-impl InspectMember for Fake {
+impl InspectMember for FakeMember {
     fn clock_at(&self, now: SimTime) -> SimTime {
         now + self.clock_ahead
     }
@@ -86,15 +85,15 @@ impl InspectMember for Fake {
     }
 }
 
-/// Three members under the checks; the first leads term 1.
-struct Stage {
-    members: Vec<Fake>,
+/// Three fake members and the checks. The first member is the leader of term 1.
+struct CheckHarness {
+    members: Vec<FakeMember>,
     checks: EtcdChecks,
 }
 
-impl Stage {
-    fn new() -> Stage {
-        let member = |id| Fake {
+impl CheckHarness {
+    fn new() -> CheckHarness {
+        let member = |id| FakeMember {
             id,
             term: 1,
             clock_ahead: Span::ZERO,
@@ -111,30 +110,32 @@ impl Stage {
         let mut checks = EtcdChecks::default();
         let base = StoreBaseline { revision: 1, compacted: -1, ..StoreBaseline::default() };
         checks.reset_at(3, Position::default(), base);
-        let mut stage = Stage { members: (1..=3).map(member).collect(), checks };
-        (0..3).for_each(|place| stage.change(place, |_| {}));
-        stage.change(0, |first| first.lead(1));
-        stage
+        let mut harness = CheckHarness { members: (1..=3).map(member).collect(), checks };
+        (0..3).for_each(|index| harness.update_member(index, |_| {}));
+        harness.update_member(0, |first| first.become_leader(1));
+        harness
     }
 
-    /// One event at a member.
-    fn change(&mut self, place: usize, act: impl FnOnce(&mut Fake)) {
-        act(&mut self.members[place]);
-        self.checks.inspect(place, &|place| self.members.get(place));
+    /// Modifies a member and runs the checks on it.
+    fn update_member(&mut self, index: usize, action: impl FnOnce(&mut FakeMember)) {
+        action(&mut self.members[index]);
+        self.checks.inspect(index, &|index| self.members.get(index));
     }
 
-    /// The leader commits a command with the second member; the third hears nothing.
+    /// Commits a command on the leader and the second member, but not on the third.
     fn commit(&mut self, mutation: &Mutation) {
-        (0..2).for_each(|place| self.change(place, |it| it.append(1, mutation.clone())));
-        self.change(0, |leader| leader.commit += 1);
+        (0..2).for_each(|index| {
+            self.update_member(index, |member| member.append(1, mutation.clone()))
+        });
+        self.update_member(0, |leader| leader.commit += 1);
     }
 
-    /// The names of the broken properties, each with its excuse.
-    fn broken(&self) -> Vec<String> {
+    /// The names of the violated properties, each with its exemption, if any.
+    fn violations(&self) -> Vec<String> {
         let all = self.checks.violations().iter();
-        all.map(|own| match own.excuse {
-            Some(excuse) => format!("{} ({excuse})", own.property.name()),
-            None => own.property.name().to_owned(),
+        all.map(|violation| match violation.excuse {
+            Some(exemption) => format!("{} ({exemption})", violation.property.name()),
+            None => violation.property.name().to_owned(),
         })
         .collect()
     }
@@ -145,7 +146,7 @@ fn put(key: &str, value: &str) -> Mutation {
 }
 
 /// A key that was created in revision 2 and written in every revision up to this one.
-fn pair(key: &str, value: &str, revision: i64) -> Arc<KeyValue> {
+fn key_value(key: &str, value: &str, revision: i64) -> Arc<KeyValue> {
     let (key, value, version) = (key.into(), value.into(), revision - 1);
     Arc::new(KeyValue { key, value, create_revision: 2, mod_revision: revision, version, lease: 0 })
 }

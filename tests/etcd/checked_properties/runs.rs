@@ -1,4 +1,4 @@
-//! Whole runs of etcd under load.
+//! End-to-end runs of etcd under load.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use prova::scenario::load::Loaded;
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
 
-const ALONE: &str = "control_planes: 0, etcd: 5, nodes: []";
+const ETCD_ONLY: &str = "control_planes: 0, etcd: 5, nodes: []";
 
 const FAULTS: &str = r#"
     (at: "1s", do: etcd_load("34s", rate: 30)),
@@ -19,14 +19,14 @@ const FAULTS: &str = r#"
     (at: "23s", do: crash(etcd(2), for: "2s")),
 "#;
 
-fn loaded(cluster: &str, steps: &str, expect: &str) -> Loaded<Plan> {
+fn load_scenario(cluster: &str, steps: &str, expect: &str) -> Loaded<Plan> {
     let text = format!(
         r#"(title: "t", until: "36s", cluster: ({cluster}), steps: [{steps}], expect: [{expect}])"#
     );
     load(&["t.ron"], &Overrides::default(), &InMemorySources::new().with("t.ron", text))
 }
 
-fn played(loaded: Loaded<Plan>, seed: u64) -> Run {
+fn run_to_end(loaded: Loaded<Plan>, seed: u64) -> Run {
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
     let options = RunOptions { seed: Some(seed), observe: true };
     let mut run = Run::new(Arc::new(plan), options).expect("a checked plan is built");
@@ -35,17 +35,17 @@ fn played(loaded: Loaded<Plan>, seed: u64) -> Run {
 }
 
 #[test]
-fn loads_with_crashes_and_partitions_break_nothing_and_converge() {
+fn load_with_crashes_and_partitions_converges_without_violations() {
     let expect = r#"always(that: holds()),
         eventually(that: all([etcd(converged), etcd(serving)]), from: "25s", within: "8s"),
         never(that: etcd(converged), from: "11s", until: "14s")"#;
     let mut reached = Vec::new();
     for seed in 1..=3 {
-        let run = played(loaded(ALONE, FAULTS, expect), seed);
+        let run = run_to_end(load_scenario(ETCD_ONLY, FAULTS, expect), seed);
         assert!(run.report().passed(), "seed {seed}: {:?}", run.report());
         let stability = |from| run.leader_stability(SimTime::from_secs(from)).expect("checks");
         assert!(stability(0).elections >= 3 && stability(30).elections == 0, "seed {seed}");
-        reached.extend(run.reached_situations().iter().map(|it| it.name()));
+        reached.extend(run.reached_situations().iter().map(|goal| goal.name()));
     }
     for name in ["deposed-leader", "watch-resumed", "txn-conflict", "stale-serializable-read"] {
         assert!(reached.contains(&name), "{name} is not among {reached:?}");
@@ -53,10 +53,10 @@ fn loads_with_crashes_and_partitions_break_nothing_and_converge() {
 }
 
 #[test]
-fn a_member_that_has_not_applied_a_compaction_serves_no_history_with_holes() {
+fn member_lagging_behind_a_compaction_serves_no_partial_history() {
     let steps = r#"(at: "1s", do: slow_disk(etcd(2), "300ms")),
         (at: "2s", do: etcd_load("8s", rate: 100, mix: (put: 1, serializable_get: 8, compact: 1)))"#;
-    let run = played(loaded("control_planes: 0, etcd: 3, nodes: []", steps, ""), 1);
+    let run = run_to_end(load_scenario("control_planes: 0, etcd: 3, nodes: []", steps, ""), 1);
     assert_eq!(run.broken_properties(), []);
 }
 
@@ -68,18 +68,22 @@ fn lease_reads_stay_fresh_when_the_followers_of_a_lost_leader_restart() {
         (at: "5s50ms", do: crash(etcd(2), for: "10ms")),
         (at: "5s50ms", do: crash(etcd(3), for: "10ms")),
         (at: "5s50ms", do: crash(etcd(4), for: "10ms"))"#;
-    let cluster = format!(r#"{ALONE}, settings: {{"raft.read_only": "lease"}}"#);
+    let cluster = format!(r#"{ETCD_ONLY}, settings: {{"raft.read_only": "lease"}}"#);
     for seed in 1..=3 {
-        assert_eq!(played(loaded(&cluster, steps, ""), seed).broken_properties(), [], "{seed}");
+        assert_eq!(
+            run_to_end(load_scenario(&cluster, steps, ""), seed).broken_properties(),
+            [],
+            "{seed}"
+        );
     }
 }
 
 #[test]
-fn an_expectation_breaks_at_the_moment_of_a_second_vote() {
+fn expectation_fails_at_the_time_of_a_double_vote() {
     let text = include_str!("../../../scenarios/bugs/vote-not-persisted.ron");
     let plan = load(&["t.ron"], &Overrides::default(), &InMemorySources::new().with("t.ron", text));
     let seed = plan.value.as_ref().expect("a plan").seed;
-    let run = played(plan, seed);
+    let run = run_to_end(plan, seed);
     let at = run.broken_properties()[0].at;
     assert!(
         matches!(&run.report().outcomes[0], ExpectationOutcome::Broken(finding) if finding.at == at)
@@ -88,8 +92,10 @@ fn an_expectation_breaks_at_the_moment_of_a_second_vote() {
 
 #[test]
 fn a_bug_switch_fails_the_run_unless_the_scenario_expects_it() {
-    let cluster = format!(r#"{ALONE}, settings: {{"etcd.bug": "watch-skips-revision"}}"#);
-    let run = |expect| played(loaded(&cluster, r#"(at: "2s", do: etcd_load("15s"))"#, expect), 1);
+    let cluster = format!(r#"{ETCD_ONLY}, settings: {{"etcd.bug": "watch-skips-revision"}}"#);
+    let run = |expect| {
+        run_to_end(load_scenario(&cluster, r#"(at: "2s", do: etcd_load("15s"))"#, expect), 1)
+    };
     let failed = run("");
     let report = failed.report();
     assert!(!report.passed() && !report.verdict.found_a_bug(), "{report:?}");
@@ -101,9 +107,9 @@ fn a_bug_switch_fails_the_run_unless_the_scenario_expects_it() {
 }
 
 #[test]
-fn a_load_follows_from_its_seed_with_and_without_observers() {
-    let plan = || loaded(ALONE, r#"(at: "2s", do: etcd_load("5s"))"#, "");
-    let digest = |seed| played(plan(), seed).report().digest;
+fn load_is_deterministic_with_and_without_observers() {
+    let plan = || load_scenario(ETCD_ONLY, r#"(at: "2s", do: etcd_load("5s"))"#, "");
+    let digest = |seed| run_to_end(plan(), seed).report().digest;
     let options = RunOptions { seed: Some(1), observe: false };
     let mut quiet = Run::new(Arc::new(plan().value.expect("a plan")), options).expect("a run");
     assert_eq!(quiet.finish().digest, digest(1));
@@ -115,27 +121,30 @@ fn the_write_gap_is_between_committed_writes_of_any_key() {
     let gap = |fault: &str| {
         let steps =
             format!(r#"(at: "3s", do: etcd_load("8s", watchers: 0, mix: (put: 1))), {fault}"#);
-        measure("write-gap").expect("a measure").of(&played(loaded(ALONE, &steps, ""), 1))[0]
+        measure("write-gap")
+            .expect("a measure")
+            .of(&run_to_end(load_scenario(ETCD_ONLY, &steps, ""), 1))[0]
     };
     assert!((1..200).contains(&gap("")), "{}", gap(""));
     assert!(gap(r#"(at: "6s", do: crash(leader(etcd)))"#) > 800);
 }
 
 #[test]
-fn etcd_alone_refuses_what_needs_kubernetes() {
+fn etcd_only_cluster_rejects_steps_that_need_kubernetes() {
     let codes = |cluster, step: &str, expect| -> Vec<&'static str> {
-        let found = loaded(cluster, &format!(r#"(at: "6s", do: {step})"#), expect).diagnostics;
-        found.iter().map(|own| own.code.code).collect()
+        let diagnostics =
+            load_scenario(cluster, &format!(r#"(at: "6s", do: {step})"#), expect).diagnostics;
+        diagnostics.iter().map(|diagnostic| diagnostic.code.code).collect()
     };
     let load = r#"etcd_load("1s")"#;
     assert_eq!(codes("control_planes: 0, etcd: 9, nodes: []", load, ""), [""; 0]);
     assert_eq!(codes("control_planes: 0, etcd: 10, nodes: []", load, ""), ["P0583"]);
     assert_eq!(codes("control_planes: 0", load, ""), ["P0418"]);
-    assert_eq!(codes(ALONE, r#"kubectl("get pods")"#, ""), ["P0580"]);
-    assert_eq!(codes(ALONE, "crash(apiserver(1))", ""), ["P0580"]);
-    assert_eq!(codes(ALONE, load, "always(that: leader(scheduler))"), ["P0581"]);
-    assert_eq!(codes(ALONE, load, r#"always(that: holds("linear"))"#), ["P0582"]);
-    assert_eq!(codes(ALONE, r#"etcd_load("1s", clients: 0)"#, ""), ["P0583"]);
-    assert_eq!(codes(ALONE, "clock_drift(target: etcd(1), faster: 0)", ""), ["P0509"]);
-    assert_eq!(codes(ALONE, "clock_drift(target: etcd(1), faster: 2)", ""), ["P0173"]);
+    assert_eq!(codes(ETCD_ONLY, r#"kubectl("get pods")"#, ""), ["P0580"]);
+    assert_eq!(codes(ETCD_ONLY, "crash(apiserver(1))", ""), ["P0580"]);
+    assert_eq!(codes(ETCD_ONLY, load, "always(that: leader(scheduler))"), ["P0581"]);
+    assert_eq!(codes(ETCD_ONLY, load, r#"always(that: holds("linear"))"#), ["P0582"]);
+    assert_eq!(codes(ETCD_ONLY, r#"etcd_load("1s", clients: 0)"#, ""), ["P0583"]);
+    assert_eq!(codes(ETCD_ONLY, "clock_drift(target: etcd(1), faster: 0)", ""), ["P0509"]);
+    assert_eq!(codes(ETCD_ONLY, "clock_drift(target: etcd(1), faster: 2)", ""), ["P0173"]);
 }

@@ -1,9 +1,9 @@
-//! How answers, watch responses and Raft's facts are written in a dialogue.
+//! Formats responses, watch responses and Raft events for the transcripts.
 
 use prova::wire::etcd::{EtcdResponse, EtcdResult, Event, EventType, WatchResponse};
 use prova::wire::observer_notes::{RaftNote, RaftRole};
 
-pub(crate) fn answer_text(result: &EtcdResult) -> String {
+pub(crate) fn format_result(result: &EtcdResult) -> String {
     let response = match result {
         Ok(response) => response,
         Err(error) => return format!("error \"{error}\" ({})", error.code().name()),
@@ -40,7 +40,7 @@ pub(crate) fn answer_text(result: &EtcdResult) -> String {
     }
 }
 
-pub(crate) fn watch_text(response: &WatchResponse) -> String {
+pub(crate) fn format_watch_response(response: &WatchResponse) -> String {
     let mut parts = vec![format!("{} at revision {}", response.watch_id, response.revision)];
     if response.created {
         parts.push("created".to_owned());
@@ -48,11 +48,11 @@ pub(crate) fn watch_text(response: &WatchResponse) -> String {
     if response.canceled {
         parts.push(format!("cancelled, floor {}", response.compact_revision));
     }
-    parts.extend(response.events.iter().map(event_text));
+    parts.extend(response.events.iter().map(format_event));
     parts.join(", ")
 }
 
-fn event_text(event: &Event) -> String {
+fn format_event(event: &Event) -> String {
     let kv = &event.kv;
     match event.kind() {
         EventType::Put => {
@@ -62,8 +62,8 @@ fn event_text(event: &Event) -> String {
     }
 }
 
-/// Elections, votes and snapshots; the entries themselves would be too many lines.
-pub(crate) fn note_text(note: &RaftNote) -> Option<String> {
+/// Covers elections, votes and snapshots. Individual entries would be too verbose.
+pub(crate) fn format_raft_note(note: &RaftNote) -> Option<String> {
     match note {
         RaftNote::Role { member, term, role, leader } => {
             let role = match role {

@@ -1,8 +1,8 @@
-//! etcd, told as dialogues: `tests/dialogues/etcd/*.txt`.
+//! Transcript tests for etcd: `tests/dialogues/etcd/*.txt`.
 //!
-//! The partner is a cluster on the virtual clock, with half-millisecond links and disks that take
-//! 3 ms. Members are called by number, or `leader`, `follower1`, `follower2` as they are at that
-//! moment. `ask …` does not wait for the answer; `run` tells which answers have come.
+//! Commands run against a cluster on the virtual clock, with 0.5 ms links and 3 ms disks. Members are
+//! addressed by number or by role: `leader`, `follower1`, `follower2`. `ask …` does not wait for the
+//! response; `run` prints the responses that have arrived.
 
 use crate::dialogue;
 use crate::etcd_harness;
@@ -19,121 +19,122 @@ use prova::wire::etcd::{
     LeaseTimeToLiveRequest, PutRequest, RangeRequest, WatchCreate, WatchRequest,
 };
 
-use etcd_harness::Stage;
-use formatting::{answer_text, note_text, watch_text};
+use etcd_harness::EtcdHarness;
+use formatting::{format_raft_note, format_result, format_watch_response};
 
-/// A cluster, once the dialogue has made one.
 #[derive(Default)]
-struct Play {
-    stage: Option<Stage>,
-    /// Questions without an answer so far: number, when, the command.
-    open: Vec<(u64, SimTime, String)>,
-    /// The members as they were called when names were last given.
+struct Interpreter {
+    harness: Option<EtcdHarness>,
+    /// Requests awaiting a response: ID, send time and command.
+    pending: Vec<(u64, SimTime, String)>,
+    /// Role names and member indices, as last assigned.
     names: Vec<(String, usize)>,
 }
 
 #[test]
-fn every_dialogue_goes_as_written() {
-    dialogue::hold("etcd", Play::default, |play, command| {
-        play.obey(command).unwrap_or_else(|| "? this command is not understood\n".to_owned())
+fn etcd_transcripts_match() {
+    dialogue::run_dialogues("etcd", Interpreter::default, |interpreter, command| {
+        interpreter
+            .execute(command)
+            .unwrap_or_else(|| "? this command is not understood\n".to_owned())
     });
 }
 
-impl Play {
-    fn obey(&mut self, command: &str) -> Option<String> {
+impl Interpreter {
+    fn execute(&mut self, command: &str) -> Option<String> {
         let words: Vec<&str> = command.split_whitespace().collect();
         let mut out = String::new();
         match *words.first()? {
-            "cluster" => out = self.cluster(&words)?,
+            "cluster" => out = self.create_cluster(&words)?,
             "run" => out = self.run(words.get(1)?.parse().ok()?, words.contains(&"raft"))?,
-            "ask" => self.ask(&words[1..], command)?,
+            "ask" => self.send_async(&words[1..], command)?,
             "status" => out = self.status()?,
-            "names" => out = self.give_names()?,
+            "names" => out = self.assign_role_names()?,
             "crash" => {
                 let slot = self.slot(words.get(1)?)?;
-                self.stage.as_mut()?.sim.crash(slot);
+                self.harness.as_mut()?.sim.crash(slot);
             }
             "restart" => {
                 let slot = self.slot(words.get(1)?)?;
-                self.stage.as_mut()?.sim.restart(slot);
+                self.harness.as_mut()?.sim.restart(slot);
             }
             "pause" => {
                 let slot = self.slot(words.get(1)?)?;
-                self.stage.as_mut()?.sim.pause(slot);
+                self.harness.as_mut()?.sim.pause(slot);
             }
             "resume" => {
                 let slot = self.slot(words.get(1)?)?;
-                self.stage.as_mut()?.sim.resume(slot);
+                self.harness.as_mut()?.sim.resume(slot);
             }
             "cut" => {
-                let places: Option<Vec<usize>> =
-                    words[1..].iter().map(|name| self.place(name)).collect();
-                let places = places?;
-                self.stage.as_mut()?.cut(&places);
+                let indices: Option<Vec<usize>> =
+                    words[1..].iter().map(|name| self.member_index(name)).collect();
+                let indices = indices?;
+                self.harness.as_mut()?.partition(&indices);
             }
-            "heal" => self.stage.as_mut()?.heal(),
+            "heal" => self.harness.as_mut()?.heal(),
             "slow-disk" => {
-                let (place, span) = (self.place(words.get(1)?)?, words.get(2)?.parse().ok()?);
-                let member = &mut self.stage.as_mut()?.sim.world_mut().members[place];
+                let (index, span) =
+                    (self.member_index(words.get(1)?)?, words.get(2)?.parse().ok()?);
+                let member = &mut self.harness.as_mut()?.sim.world_mut().members[index];
                 member.disk_mut().set_fsync(Dist::Constant(span));
             }
             "watch" => self.watch(&words)?,
             _ => {
-                let (place, request) = self.request(&words)?;
-                let (took, result) = self.stage.as_mut()?.call(place, request);
-                writeln!(out, "after {}: {}", took, answer_text(&result)).ok()?;
+                let (index, request) = self.parse_request(&words)?;
+                let (elapsed, result) = self.harness.as_mut()?.call(index, request);
+                writeln!(out, "after {}: {}", elapsed, format_result(&result)).ok()?;
             }
         }
         Some(out)
     }
 
-    fn cluster(&mut self, words: &[&str]) -> Option<String> {
-        let named =
+    fn create_cluster(&mut self, words: &[&str]) -> Option<String> {
+        let option =
             |name: &str| words.iter().find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
         let mut config = EtcdConfig::default();
         for setting in prova::etcd::SETTINGS {
-            if let Some(value) = named(setting.name) {
+            if let Some(value) = option(setting.name) {
                 (setting.set)(&mut config, value).ok()?;
             }
         }
-        if let Some(entries) = named("catch-up") {
+        if let Some(entries) = option("catch-up") {
             config.snapshot_catch_up_entries = entries.parse().ok()?;
         }
-        let seed = named("seed").map_or(Some(1), |seed| seed.parse().ok())?;
-        let mut stage = Stage::new(words.get(1)?.parse().ok()?, config, seed);
-        stage.settle();
-        self.stage = Some(stage);
-        self.give_names()
+        let seed = option("seed").map_or(Some(1), |seed| seed.parse().ok())?;
+        let mut harness = EtcdHarness::new(words.get(1)?.parse().ok()?, config, seed);
+        harness.wait_for_leader();
+        self.harness = Some(harness);
+        self.assign_role_names()
     }
 
-    /// Names the members by their roles at this moment.
-    fn give_names(&mut self) -> Option<String> {
-        let stage = self.stage.as_ref()?;
-        let members = stage.sim.world().members.len();
-        let leader = stage.leader();
-        let followers = (0..members).filter(|place| Some(*place) != leader);
+    fn assign_role_names(&mut self) -> Option<String> {
+        let harness = self.harness.as_ref()?;
+        let members = harness.sim.world().members.len();
+        let leader = harness.leader();
+        let followers = (0..members).filter(|index| Some(*index) != leader);
         let names = (1..).map(|number| format!("follower{number}")).zip(followers);
-        self.names = leader.map(|place| ("leader".to_owned(), place)).into_iter().collect();
+        self.names = leader.map(|index| ("leader".to_owned(), index)).into_iter().collect();
         self.names.extend(names);
         let text: Vec<String> =
-            self.names.iter().map(|(name, place)| format!("{name} is {}", place + 1)).collect();
+            self.names.iter().map(|(name, index)| format!("{name} is {}", index + 1)).collect();
         Some(format!("{}\n", text.join(", ")))
     }
 
-    fn place(&self, name: &str) -> Option<usize> {
+    fn member_index(&self, name: &str) -> Option<usize> {
         if let Ok(number) = name.parse::<usize>() {
             return number.checked_sub(1);
         }
-        self.names.iter().find(|(known, _)| known == name).map(|(_, place)| *place)
+        self.names.iter().find(|(role, _)| role == name).map(|(_, index)| *index)
     }
 
     fn slot(&self, name: &str) -> Option<Slot> {
-        Some(Slot(u32::try_from(self.place(name)?).ok()?))
+        Some(Slot(u32::try_from(self.member_index(name)?).ok()?))
     }
 
-    /// `put MEMBER KEY VALUE [lease=ID]` and the like.
-    fn request(&self, words: &[&str]) -> Option<(usize, EtcdRequest)> {
-        let place = self.place(words.get(1)?)?;
+    /// Parses a command such as `put MEMBER KEY VALUE [lease=ID]`.
+    fn parse_request(&self, words: &[&str]) -> Option<(usize, EtcdRequest)> {
+        let index = self.member_index(words.get(1)?)?;
         let word = |at: usize| words.get(at).copied().unwrap_or_default();
         let number = |at: usize| word(at).parse::<i64>().ok();
         let has = |option: &str| words.contains(&option);
@@ -164,76 +165,76 @@ impl Play {
             }
             "defrag" => EtcdRequest::Defragment,
             "hash" => EtcdRequest::HashKv(0),
-            "move-leader" => EtcdRequest::MoveLeader(self.place(word(2))? as u64 + 1),
+            "move-leader" => EtcdRequest::MoveLeader(self.member_index(word(2))? as u64 + 1),
             _ => return None,
         };
-        Some((place, request))
+        Some((index, request))
     }
 
-    fn ask(&mut self, words: &[&str], command: &str) -> Option<()> {
-        let (place, request) = self.request(words)?;
-        let stage = self.stage.as_mut()?;
-        let asked = stage.sim.now();
-        let id = stage.ask(place, request);
-        self.open.push((id, asked, command.trim_start_matches("ask ").to_owned()));
+    fn send_async(&mut self, words: &[&str], command: &str) -> Option<()> {
+        let (index, request) = self.parse_request(words)?;
+        let harness = self.harness.as_mut()?;
+        let sent_at = harness.sim.now();
+        let id = harness.send_request(index, request);
+        self.pending.push((id, sent_at, command.trim_start_matches("ask ").to_owned()));
         Some(())
     }
 
     fn watch(&mut self, words: &[&str]) -> Option<()> {
-        let place = self.place(words.get(1)?)?;
+        let index = self.member_index(words.get(1)?)?;
         let range = KeyRange::prefix(*words.get(2)?);
         let from = words.iter().find_map(|word| word.strip_prefix("from="));
         let start_revision = from.map_or(Some(0), |revision| revision.parse().ok())?;
-        let wish = WatchCreate { start_revision, ..WatchCreate::new(range) };
-        self.stage.as_mut()?.watch(place, WatchRequest::Create(wish));
+        let request = WatchCreate { start_revision, ..WatchCreate::new(range) };
+        self.harness.as_mut()?.watch(index, WatchRequest::Create(request));
         Some(())
     }
 
-    /// Lets time pass, and tells what was answered, watched and, if wished, what Raft did.
+    /// Advances time and returns the responses, the watch events and, if `raft` is set, the Raft events.
     fn run(&mut self, span: Span, raft: bool) -> Option<String> {
-        let stage = self.stage.as_mut()?;
-        let begin = stage.sim.now();
+        let harness = self.harness.as_mut()?;
+        let begin = harness.sim.now();
         let mut lines: Vec<(SimTime, String)> = Vec::new();
-        stage.run(span, &mut |noted| {
+        harness.run(span, &mut |noted| {
             if let (true, Note::Raft(note)) = (raft, &noted.note)
-                && let Some(text) = note_text(note)
+                && let Some(text) = format_raft_note(note)
             {
                 lines.push((noted.at, text));
             }
         });
         let mut still_open = Vec::new();
-        for (id, asked, command) in std::mem::take(&mut self.open) {
-            if let Some((at, result)) = stage.answer(id) {
-                let took = at.since(asked);
-                let text = format!("`{command}` after {took}: {}", answer_text(&result));
+        for (id, sent_at, command) in std::mem::take(&mut self.pending) {
+            if let Some((at, result)) = harness.take_response(id) {
+                let elapsed = at.since(sent_at);
+                let text = format!("`{command}` after {elapsed}: {}", format_result(&result));
                 lines.push((at, text));
             } else {
-                still_open.push((id, asked, command));
+                still_open.push((id, sent_at, command));
             }
         }
-        self.open = still_open;
+        self.pending = still_open;
         lines.sort_by_key(|(at, _)| *at);
         let mut out = String::new();
         for (at, text) in lines {
             writeln!(out, "+{} {text}", at.since(begin)).ok()?;
         }
-        for response in stage.heard() {
-            writeln!(out, "watch: {}", watch_text(&response)).ok()?;
+        for response in harness.take_watch_responses() {
+            writeln!(out, "watch: {}", format_watch_response(&response)).ok()?;
         }
         Some(out)
     }
 
     fn status(&self) -> Option<String> {
-        let stage = self.stage.as_ref()?;
+        let harness = self.harness.as_ref()?;
         let mut out = String::new();
-        for (place, member) in stage.sim.world().members.iter().enumerate() {
+        for (index, member) in harness.sim.world().members.iter().enumerate() {
             let node = member.node();
-            let slot = Slot(u32::try_from(place).ok()?);
+            let slot = Slot(u32::try_from(index).ok()?);
             writeln!(
                 out,
                 "{}: {:?} {} term={} leader={} commit={} applied={} revision={} log from {}",
-                place + 1,
-                stage.sim.state(slot),
+                index + 1,
+                harness.sim.state(slot),
                 node.role().name(),
                 node.term(),
                 node.leader().map_or(0, |leader| leader.0),

@@ -1,6 +1,6 @@
-//! What `etcdctl` sends and prints.
+//! Tests of `etcdctl` requests and output.
 
-use super::play;
+use super::run_steps;
 
 #[test]
 fn a_txn_reads_its_three_parts_and_prints_the_branch_that_ran() {
@@ -12,7 +12,7 @@ fn a_txn_reads_its_three_parts_and_prints_the_branch_that_ran() {
         (7, "$ txn\nmod(\"new\") = \"0\"\n\nput new 1\n\n"),
         (8, "$ txn <<< ; put a 1; put a 2"),
     ];
-    play(1, "", &steps).tells(&[
+    run_steps(1, "", &steps).assert_safe_and_logged(&[
         (5, "get k -> SUCCESS; OK; 0"),
         (6, "get k -> FAILURE; k  2"),
         (7, r#"txn <<< mod("new") = "0"; ; put new 1 -> SUCCESS; OK"#),
@@ -21,7 +21,7 @@ fn a_txn_reads_its_three_parts_and_prints_the_branch_that_ran() {
 }
 
 #[test]
-fn a_lease_lives_while_it_is_kept_alive_and_takes_its_keys_along() {
+fn lease_expires_with_its_keys_when_keep_alives_stop() {
     let steps = [
         (4, "$ lease revoke $lease"),
         (4, "$ watch k --prev-kv"),
@@ -36,7 +36,7 @@ fn a_lease_lives_while_it_is_kept_alive_and_takes_its_keys_along() {
         (17, "$ lease list"),
         (18, "$ lease revoke $lease2"),
     ];
-    play(1, "", &steps).tells(&[
+    run_steps(1, "", &steps).assert_safe_and_logged(&[
         (4, "Error: bad lease ID arg"),
         (5, "granted with TTL(3s)"),
         (6, "watch k --prev-kv -> PUT; k  v"),
@@ -52,7 +52,7 @@ fn a_lease_lives_while_it_is_kept_alive_and_takes_its_keys_along() {
 }
 
 #[test]
-fn a_watch_resumes_at_another_endpoint_without_a_gap_or_a_repetition() {
+fn watch_resumes_at_another_endpoint_without_gaps_or_duplicates() {
     let steps = [
         (4, "$ watch k --prefix --endpoints=etcd-2,etcd-3"),
         (5, "$ put k1 a"),
@@ -61,13 +61,17 @@ fn a_watch_resumes_at_another_endpoint_without_a_gap_or_a_repetition() {
         (11, "$ del k --prefix"),
         (12, "$ watch k --rev=-1"),
     ];
-    let story = play(3, "", &steps);
-    story.tells(&[(6, "PUT; k2  b"), (11, "DELETE; k1; DELETE; k2"), (12, "has been compacted")]);
-    assert_eq!((story.count("PUT; k1"), story.count("PUT; k2")), (1, 1));
+    let log = run_steps(3, "", &steps);
+    log.assert_safe_and_logged(&[
+        (6, "PUT; k2  b"),
+        (11, "DELETE; k1; DELETE; k2"),
+        (12, "has been compacted"),
+    ]);
+    assert_eq!((log.count("PUT; k1"), log.count("PUT; k2")), (1, 1));
 }
 
 #[test]
-fn a_command_with_several_endpoints_is_sent_once_to_one_that_answers() {
+fn command_is_sent_once_to_a_responsive_endpoint() {
     let steps = [
         (4, "pause(etcd(2))"),
         (5, "$ put k 1 --endpoints=etcd-2,etcd-3,etcd-1"),
@@ -76,11 +80,11 @@ fn a_command_with_several_endpoints_is_sent_once_to_one_that_answers() {
         (7, "$ move-leader etcd-3 --cluster"),
         (8, "$ endpoint status --endpoints=etcd-1,etcd-3"),
     ];
-    let story = play(3, "", &steps);
-    story.tells(&[
+    let log = run_steps(3, "", &steps);
+    log.assert_safe_and_logged(&[
         (6, "SUCCESS"),
         (6, "Error: no leader endpoint given at [etcd-3]"),
         (7, "Leadership transferred from 1 to 3"),
     ]);
-    assert_eq!((story.count("put k 1"), story.count("leader etcd-3, raft")), (1, 2));
+    assert_eq!((log.count("put k 1"), log.count("leader etcd-3, raft")), (1, 2));
 }

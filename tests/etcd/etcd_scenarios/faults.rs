@@ -1,33 +1,37 @@
-//! The effect of each fault of a member's machine, and of each bug switch of the member.
+//! Tests of machine faults and injected bugs on etcd members.
 
-use super::play;
+use super::run_steps;
 
 #[test]
-fn a_leader_that_is_stopped_hands_over_first() {
+fn leader_transfers_leadership_before_stopping() {
     let steps = [(5, r#"stop_member(leader(etcd), for: "2s")"#), (8, "$ get k --endpoints=etcd-1")];
-    let story = play(3, "", &steps);
-    story.tells(&[(5, "member_stopped etcd-1"), (7, "recover etcd-1"), (8, "0 keys")]);
-    let stopped = story.lines.iter().find(|(_, line)| line.starts_with("member_stopped"));
+    let log = run_steps(3, "", &steps);
+    log.assert_safe_and_logged(&[
+        (5, "member_stopped etcd-1"),
+        (7, "recover etcd-1"),
+        (8, "0 keys"),
+    ]);
+    let stopped = log.lines.iter().find(|(_, line)| line.starts_with("member_stopped"));
     assert!(stopped.is_some_and(|(at, _)| (5001..5100).contains(at)), "{stopped:?}");
 }
 
 #[test]
 fn leases_follow_the_monotonic_clock_of_the_leader_and_not_its_wall_clock() {
-    for (fault, left) in [
+    for (fault, remaining) in [
         (r#"clock_jump(etcd(1), by: "1h")"#, "remaining(15s)"),
         (r#"clock_jump(etcd(2), by: "1h", monotonic: true)"#, "remaining(15s)"),
         (r#"clock_jump(etcd(1), by: "1h", monotonic: true)"#, "already expired"),
         (r#"clock_drift(etcd(1), faster: 1, for: "3s")"#, "remaining(12s)"),
         ("clock_drift(etcd(1), slower: 0.5)", "remaining(17s)"),
     ] {
-        let ask = "$ lease timetolive $lease";
-        let steps = [(4, "$ lease grant 20"), (5, fault), (9, ask)];
-        play(3, "", &steps).tells(&[(9, left), (5, "clock_warning")]);
+        let query = "$ lease timetolive $lease";
+        let steps = [(4, "$ lease grant 20"), (5, fault), (9, query)];
+        run_steps(3, "", &steps).assert_safe_and_logged(&[(9, remaining), (5, "clock_warning")]);
     }
 }
 
 #[test]
-fn a_lease_read_is_stale_when_the_clock_of_the_leader_stands_still() {
+fn lease_read_is_stale_when_the_leader_clock_stalls() {
     let steps = [
         (4, "$ put k old"),
         (5, r#"clock_jump(etcd(1), by: "20s", back: true, monotonic: true)"#),
@@ -35,9 +39,10 @@ fn a_lease_read_is_stale_when_the_clock_of_the_leader_stands_still() {
         (9, "$ put k new --endpoints=etcd-2"),
         (10, "$ get k --endpoints=etcd-1"),
     ];
-    play(3, "", &steps).tells(&[(9, "new --endpoints=etcd-2 -> OK"), (15, "deadline exceeded")]);
+    run_steps(3, "", &steps)
+        .assert_safe_and_logged(&[(9, "new --endpoints=etcd-2 -> OK"), (15, "deadline exceeded")]);
     for setting in [r#""raft.read_only": "lease""#, r#""etcd.bug": "lease-reads""#] {
-        play(3, setting, &steps).tells_anyway(&[(10, "-> k  old")]);
+        run_steps(3, setting, &steps).assert_logged(&[(10, "-> k  old")]);
     }
 }
 
@@ -50,22 +55,22 @@ fn a_deposed_leader_with_a_stalled_disk_revokes_no_lease_that_is_kept_alive() {
         (6, r#"slow_disk(etcd(1), "10s", for: "2s")"#),
         (20, "$ get k"),
     ];
-    play(3, "", &steps).tells(&[(20, "-> k  v")]);
+    run_steps(3, "", &steps).assert_safe_and_logged(&[(20, "-> k  v")]);
 }
 
 #[test]
-fn a_fault_of_the_network_does_nothing_while_the_leader_that_it_names_is_missing() {
+fn network_fault_targeting_the_leader_is_skipped_without_a_leader() {
     let steps = [
         (4, "crash(etcd(1))"),
         (4, r#"partition([leader(etcd)], [etcd(2)], for: "1s")"#),
         (4, r#"slow_link(etcd(2), leader(etcd), latency: "1s", for: "1s")"#),
     ];
-    let story = play(3, "", &steps);
-    assert_eq!((story.count("no_target"), story.count("heal")), (2, 0), "{:?}", story.lines);
+    let log = run_steps(3, "", &steps);
+    assert_eq!((log.count("no_target"), log.count("heal")), (2, 0), "{:?}", log.lines);
 }
 
 #[test]
-fn a_torn_write_is_repaired_and_a_full_disk_ends_the_member_until_it_has_space() {
+fn member_recovers_from_a_torn_write_and_a_full_disk() {
     let steps = [
         (4, r#"torn_write(etcd(2), for: "2s")"#),
         (4, "$ put k 1"),
@@ -75,7 +80,7 @@ fn a_torn_write_is_repaired_and_a_full_disk_ends_the_member_until_it_has_space()
         (12, "$ get k --consistency=s --endpoints=etcd-2"),
         (12, "$ get k --consistency=s --endpoints=etcd-3"),
     ];
-    play(3, "", &steps).tells(&[
+    run_steps(3, "", &steps).assert_safe_and_logged(&[
         (4, "write_torn etcd-2"),
         (6, "log_repaired etcd-2"),
         (8, "no space left on device"),
@@ -85,7 +90,7 @@ fn a_torn_write_is_repaired_and_a_full_disk_ends_the_member_until_it_has_space()
 }
 
 #[test]
-fn a_member_with_a_corrupted_disk_starts_only_with_a_new_one() {
+fn member_with_a_corrupted_disk_must_be_replaced() {
     let steps = [
         (4, "corrupt_disk(etcd(3))"),
         (5, "recover(etcd(3))"),
@@ -94,13 +99,13 @@ fn a_member_with_a_corrupted_disk_starts_only_with_a_new_one() {
         (9, "recover(etcd(3))"),
         (11, "$ get k --endpoints=etcd-3"),
     ];
-    let story = play(3, "", &steps);
-    story.tells(&[(11, "0 keys")]);
-    assert_eq!(story.count("crc mismatch"), 2);
+    let log = run_steps(3, "", &steps);
+    log.assert_safe_and_logged(&[(11, "0 keys")]);
+    assert_eq!(log.count("crc mismatch"), 2);
 }
 
 #[test]
-fn a_member_with_an_old_disk_exits_until_another_leader_sends_it_the_rest() {
+fn member_with_an_old_disk_exits_and_catches_up_under_a_new_leader() {
     let steps = [
         (4, r#"old_disk(etcd(3), after: "2s")"#),
         (5, "$ put k 1"),
@@ -108,12 +113,12 @@ fn a_member_with_an_old_disk_exits_until_another_leader_sends_it_the_rest() {
         (8, "recover(etcd(3))"),
         (10, "$ get k --consistency=s --endpoints=etcd-3"),
     ];
-    play(3, "", &steps)
-        .tells_anyway(&[(6, "member_exited etcd-3 (the leader commits"), (10, "-> k  1")]);
+    run_steps(3, "", &steps)
+        .assert_logged(&[(6, "member_exited etcd-3 (the leader commits"), (10, "-> k  1")]);
 }
 
 #[test]
-fn copied_and_late_messages_slow_a_write_down_and_apply_it_once() {
+fn write_is_applied_once_despite_duplicated_and_delayed_messages() {
     let steps = [
         (4, "duplicate_messages(share: 1)"),
         (4, r#"reorder_messages(share: 1, delay: "200ms", name: "late")"#),
@@ -121,17 +126,18 @@ fn copied_and_late_messages_slow_a_write_down_and_apply_it_once() {
         (7, r#"heal("late")"#),
         (8, "$ txn <<< version(k) = 1; ; put k 2"),
     ];
-    let story = play(3, "", &steps);
-    story.tells(&[(5, "-> OK"), (8, "SUCCESS")]);
-    let when = |text: &str| story.lines.iter().find(|it| it.1.contains(text)).map(|it| it.0);
-    assert!(when("put k 1") > Some(5050) && when("SUCCESS") < Some(8050), "{:?}", story.lines);
+    let log = run_steps(3, "", &steps);
+    log.assert_safe_and_logged(&[(5, "-> OK"), (8, "SUCCESS")]);
+    let time_of =
+        |text: &str| log.lines.iter().find(|line| line.1.contains(text)).map(|line| line.0);
+    assert!(time_of("put k 1") > Some(5050) && time_of("SUCCESS") < Some(8050), "{:?}", log.lines);
 }
 
 #[test]
-fn each_bug_of_the_member_does_its_harm_and_correct_code_does_not() {
+fn each_injected_bug_shows_its_symptom_only_when_enabled() {
     let slow = r#"slow_disk(etcd(1), fsync: "700ms", for: "1s")"#;
-    type Steps<'a> = &'a [(u32, &'a str)];
-    let cases: [(&str, Steps<'_>, &str); 5] = [
+    type TimedSteps<'a> = &'a [(u32, &'a str)];
+    let cases: [(&str, TimedSteps<'_>, &str); 5] = [
         (
             "ack-before-fsync",
             &[
@@ -181,15 +187,15 @@ fn each_bug_of_the_member_does_its_harm_and_correct_code_does_not() {
             "-> PUT; k  2",
         ),
     ];
-    for (bug, steps, harm) in cases {
-        assert_eq!(play(3, "", steps).tells(&[]).count(harm), 0, "{bug}");
-        let story = play(3, &format!(r#""etcd.bug": "{bug}""#), steps);
-        assert_eq!(story.count(harm), 1, "{bug}: {:#?}", story.lines);
+    for (bug, steps, symptom) in cases {
+        assert_eq!(run_steps(3, "", steps).assert_safe_and_logged(&[]).count(symptom), 0, "{bug}");
+        let log = run_steps(3, &format!(r#""etcd.bug": "{bug}""#), steps);
+        assert_eq!(log.count(symptom), 1, "{bug}: {:#?}", log.lines);
     }
 }
 
 #[test]
-fn a_voter_that_trusts_a_dead_peer_comes_back_without_its_promises() {
+fn join_trusts_dead_member_bug_panics_after_disk_loss() {
     let steps = [
         (6, "lose_disk(etcd(5))"),
         (7, "$ member remove etcd-5"),
@@ -199,7 +205,7 @@ fn a_voter_that_trusts_a_dead_peer_comes_back_without_its_promises() {
         (13, "lose_disk(etcd(5))"),
         (14, "recover(etcd(5))"),
     ];
-    play(5, "", &steps).tells(&[(14, "no_data etcd-5")]);
-    let story = play(5, r#""etcd.bug": "join-trusts-dead-member""#, &steps);
-    story.tells_anyway(&[(14, "member_panicked etcd-5 (the leader commits")]);
+    run_steps(5, "", &steps).assert_safe_and_logged(&[(14, "no_data etcd-5")]);
+    let log = run_steps(5, r#""etcd.bug": "join-trusts-dead-member""#, &steps);
+    log.assert_logged(&[(14, "member_panicked etcd-5 (the leader commits")]);
 }

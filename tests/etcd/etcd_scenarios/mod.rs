@@ -1,4 +1,4 @@
-//! Short scenarios about etcd's members: their rules, their faults and bugs, and `etcdctl`.
+//! Short scenarios that test etcd server behavior, faults, injected bugs and `etcdctl`.
 
 mod etcdctl;
 mod faults;
@@ -12,17 +12,18 @@ use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use prova::wire::Note;
 
-/// What a run has told: milliseconds, and a command with its output or a fault with its target.
-struct Story {
+/// The log of a run. Each line has a time in milliseconds and a command with its output or a fault with its
+/// target.
+struct RunLog {
     lines: Vec<(u64, String)>,
     is_safe: bool,
 }
 
-/// Plays steps on an external etcd that etcd-1 leads from 3 s on, until 8 s after the last one.
-/// A step is its second and a fault, or the words of `etcdctl` behind `$ `.
-fn play(members: u32, settings: &str, steps: &[(u32, &str)]) -> Story {
+/// Runs steps on an external etcd, with etcd-1 as leader from 3 s, until 8 s after the last step. A step is a
+/// time in seconds and either a fault or `$ ` followed by `etcdctl` arguments.
+fn run_steps(members: u32, settings: &str, steps: &[(u32, &str)]) -> RunLog {
     let step = |(at, action): &(u32, &str)| match action.strip_prefix("$ ") {
-        Some(words) => format!("(at: \"{at}s\", do: etcdctl({words:?}))"),
+        Some(args) => format!("(at: \"{at}s\", do: etcdctl({args:?}))"),
         None => format!("(at: \"{at}s\", do: {action})"),
     };
     let until = steps.iter().map(|(at, _)| at + 8).max().unwrap_or(8);
@@ -41,36 +42,36 @@ fn play(members: u32, settings: &str, steps: &[(u32, &str)]) -> Story {
     let mut lines = Vec::new();
     for (_, fact) in run.seen().expect("an observed run").facts.iter() {
         let at = fact.at.as_nanos() / 1_000_000;
-        if let FactKind::Noted(Note::Kubectl { command, outcome: Some(said) }) = &fact.what {
-            let (Ok(said) | Err(said)) = said;
-            lines.push((at, format!("{command} -> {said}")));
+        if let FactKind::Noted(Note::Kubectl { command, outcome: Some(output) }) = &fact.what {
+            let (Ok(output) | Err(output)) = output;
+            lines.push((at, format!("{command} -> {output}")));
         } else if let FactKind::Noted(Note::Fault { name, target, .. }) = &fact.what {
             lines.push((at, format!("{name} {target}")));
         }
     }
-    Story { lines, is_safe }
+    RunLog { lines, is_safe }
 }
 
-impl Story {
-    /// The lines of `second` and the five after it.
-    fn from(&self, second: u64) -> impl Iterator<Item = &str> {
+impl RunLog {
+    /// The lines logged from `second` through `second + 5`.
+    fn lines_from(&self, second: u64) -> impl Iterator<Item = &str> {
         let lines =
             self.lines.iter().filter(move |(at, _)| (second..=second + 5).contains(&(at / 1000)));
         lines.map(|(_, line)| line.as_str())
     }
 
-    /// Asserts that no invariant broke, and that each text was told within 5 s from its second.
+    /// Asserts that no invariant was violated and that each text was logged within 5 s after its time.
     #[track_caller]
-    fn tells(&self, expected: &[(u64, &str)]) -> &Self {
+    fn assert_safe_and_logged(&self, expected: &[(u64, &str)]) -> &Self {
         assert!(self.is_safe, "{:#?}", self.lines);
-        self.tells_anyway(expected)
+        self.assert_logged(expected)
     }
 
     #[track_caller]
-    fn tells_anyway(&self, expected: &[(u64, &str)]) -> &Self {
+    fn assert_logged(&self, expected: &[(u64, &str)]) -> &Self {
         for (second, text) in expected {
-            let is_told = self.from(*second).any(|line| line.contains(text));
-            assert!(is_told, "{text:?} at {second} s is not in {:#?}", self.lines);
+            let is_logged = self.lines_from(*second).any(|line| line.contains(text));
+            assert!(is_logged, "{text:?} at {second} s is not in {:#?}", self.lines);
         }
         self
     }

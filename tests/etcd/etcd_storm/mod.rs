@@ -1,6 +1,6 @@
-//! A storm over etcd: clients write while members crash, pause, lose each other and their disks
-//! slow down. Raft's invariants are read from the members' notes, and afterwards everybody must
-//! come together: one leader, equal stores, and every acknowledged write in place.
+//! Random fault tests for etcd: clients write during crashes, pauses, partitions and slow disks. Raft's
+//! invariants are checked throughout. Afterwards the cluster must converge: one leader, equal stores and no
+//! acknowledged write lost.
 
 use crate::etcd_harness;
 mod schedules;
@@ -16,25 +16,24 @@ use prova::wire::etcd::{
 };
 use prova::wire::observer_notes::{RaftNote, RaftRole};
 
-use etcd_harness::Stage;
+use etcd_harness::EtcdHarness;
 
-/// A small generator, so that a storm is a number.
-struct Dice(u64);
+/// A small PRNG that makes a run reproducible from its seed.
+struct TestRng(u64);
 
-impl Dice {
-    fn roll(&mut self, sides: u64) -> u64 {
+impl TestRng {
+    fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963);
-        (self.0 >> 33) % sides
+        (self.0 >> 33) % bound
     }
 
-    fn place(&mut self, count: usize) -> usize {
-        usize::try_from(self.roll(count as u64)).expect("few members")
+    fn index(&mut self, count: usize) -> usize {
+        usize::try_from(self.below(count as u64)).expect("few members")
     }
 }
 
-/// What the notes have told so far.
 #[derive(Default)]
-struct Ghost {
+struct InvariantChecker {
     leaders: BTreeMap<u64, u64>,
     applied: BTreeMap<u64, u64>,
     revisions: BTreeMap<Revision, String>,
@@ -42,8 +41,8 @@ struct Ghost {
     snapshots: usize,
 }
 
-impl Ghost {
-    fn hear(&mut self, noted: &NoteRecord<Note>) {
+impl InvariantChecker {
+    fn check_note(&mut self, noted: &NoteRecord<Note>) {
         if let Note::Raft(RaftNote::Role { member, term, role, .. }) = &noted.note {
             let before = self.terms.insert(*member, *term).unwrap_or(0);
             assert!(before <= *term, "member {member} went back from term {before} to {term}");
@@ -64,19 +63,19 @@ impl Ghost {
     }
 }
 
-/// One storm: the stage, what was asked, what was acknowledged.
+/// One random fault run, with its pending and acknowledged requests.
 struct Storm {
-    stage: Stage,
-    dice: Dice,
-    ghost: Ghost,
-    open: BTreeMap<u64, (String, Revision)>,
+    harness: EtcdHarness,
+    rng: TestRng,
+    checker: InvariantChecker,
+    pending: BTreeMap<u64, (String, Revision)>,
     acknowledged: BTreeMap<String, Revision>,
-    asked: u64,
-    /// The member that the watcher is at, and what it has seen.
-    watched: usize,
-    /// Whether that member has died, and the watch with it.
-    deaf: bool,
-    seen: BTreeSet<Revision>,
+    request_count: u64,
+    /// The member that serves the watch.
+    watch_member: usize,
+    /// Whether the watch was lost because its member crashed.
+    watch_lost: bool,
+    watched_revisions: BTreeSet<Revision>,
 }
 
 impl Storm {
@@ -87,145 +86,145 @@ impl Storm {
             pre_vote: !seed.is_multiple_of(4),
             ..EtcdConfig::default()
         };
-        let mut stage = Stage::new(members, config, seed);
-        stage.settle();
+        let mut harness = EtcdHarness::new(members, config, seed);
+        harness.wait_for_leader();
         let mut storm = Storm {
-            stage,
-            dice: Dice(seed),
-            ghost: Ghost::default(),
-            open: BTreeMap::new(),
+            harness,
+            rng: TestRng(seed),
+            checker: InvariantChecker::default(),
+            pending: BTreeMap::new(),
             acknowledged: BTreeMap::new(),
-            asked: 0,
-            watched: 0,
-            deaf: false,
-            seen: BTreeSet::new(),
+            request_count: 0,
+            watch_member: 0,
+            watch_lost: false,
+            watched_revisions: BTreeSet::new(),
         };
         storm.open_watch();
         storm
     }
 
-    /// Watches everything that the watcher has not seen yet.
+    /// Watches all keys, starting after the last received revision.
     fn open_watch(&mut self) {
-        let start_revision = self.seen.last().map_or(1, |last| last + 1);
-        let wish = WatchCreate { start_revision, ..WatchCreate::new(KeyRange::from_key("\0")) };
-        self.stage.watch(self.watched, WatchRequest::Create(wish));
+        let start_revision = self.watched_revisions.last().map_or(1, |last| last + 1);
+        let request = WatchCreate { start_revision, ..WatchCreate::new(KeyRange::from_key("\0")) };
+        self.harness.watch(self.watch_member, WatchRequest::Create(request));
     }
 
-    /// What a watcher hears is in order, comes once, and a revision is never split.
+    /// Checks that watch events are ordered and unique, and that no revision is split across responses.
     fn check_watch(&mut self) {
-        for response in self.stage.heard() {
+        for response in self.harness.take_watch_responses() {
             assert!(!response.canceled, "nothing is compacted here");
             let revisions: BTreeSet<Revision> =
                 response.events.iter().map(|event| event.kv.mod_revision).collect();
             for revision in revisions {
-                let last = self.seen.last().copied().unwrap_or(0);
+                let last = self.watched_revisions.last().copied().unwrap_or(0);
                 assert!(revision > last, "revision {revision} came after {last}");
-                self.seen.insert(revision);
+                self.watched_revisions.insert(revision);
             }
         }
-        let slot = Slot(u32::try_from(self.watched).expect("few members"));
-        self.deaf |= self.stage.sim.state(slot) == ActorState::Crashed;
-        if self.deaf {
-            let running = |place: &usize| {
-                let slot = Slot(u32::try_from(*place).expect("few members"));
-                self.stage.sim.state(slot) == ActorState::Running
+        let slot = Slot(u32::try_from(self.watch_member).expect("few members"));
+        self.watch_lost |= self.harness.sim.state(slot) == ActorState::Crashed;
+        if self.watch_lost {
+            let running = |index: &usize| {
+                let slot = Slot(u32::try_from(*index).expect("few members"));
+                self.harness.sim.state(slot) == ActorState::Running
             };
-            if let Some(place) = (0..self.stage.sim.world().members.len()).find(running) {
-                self.watched = place;
-                self.deaf = false;
+            if let Some(index) = (0..self.harness.sim.world().members.len()).find(running) {
+                self.watch_member = index;
+                self.watch_lost = false;
                 self.open_watch();
             }
         }
     }
 
     fn run(&mut self, span: Span) {
-        let ghost = &mut self.ghost;
-        self.stage.run(span, &mut |noted| ghost.hear(noted));
+        let checker = &mut self.checker;
+        self.harness.run(span, &mut |noted| checker.check_note(noted));
         self.check_watch();
-        for id in self.open.keys().copied().collect::<Vec<_>>() {
-            let Some((_, result)) = self.stage.answer(id) else { continue };
-            let Some((key, floor)) = self.open.remove(&id) else { continue };
+        for id in self.pending.keys().copied().collect::<Vec<_>>() {
+            let Some((_, result)) = self.harness.take_response(id) else { continue };
+            let Some((key, min_revision)) = self.pending.remove(&id) else { continue };
             match result {
                 Ok(EtcdResponse::Put(put)) => {
-                    assert!(put.header.revision > floor, "a write got an old revision");
+                    assert!(put.header.revision > min_revision, "a write got an old revision");
                     self.acknowledged.insert(key, put.header.revision);
                 }
                 Ok(EtcdResponse::Range(range)) => {
-                    assert!(range.header.revision >= floor, "a linearizable read was stale");
+                    assert!(range.header.revision >= min_revision, "a linearizable read was stale");
                 }
                 Ok(_) | Err(_) => {}
             }
         }
     }
 
-    /// Somebody asks something; the answer may not be older than what is acknowledged now.
-    fn ask(&mut self) {
-        let members = self.stage.sim.world().members.len();
-        let place = self.dice.place(members);
-        let floor = self.acknowledged.values().copied().max().unwrap_or(0);
-        self.asked += 1;
-        let key = format!("k{:05}", self.asked);
-        let request = match self.dice.roll(8) {
+    /// The response must not be older than the latest revision acknowledged so far.
+    fn send_random_request(&mut self) {
+        let members = self.harness.sim.world().members.len();
+        let index = self.rng.index(members);
+        let min_revision = self.acknowledged.values().copied().max().unwrap_or(0);
+        self.request_count += 1;
+        let key = format!("k{:05}", self.request_count);
+        let request = match self.rng.below(8) {
             0 | 1 => EtcdRequest::Range(RangeRequest::new(KeyRange::prefix("k"))),
             2 => EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl: 5, id: 0 }),
             _ => EtcdRequest::Put(PutRequest::new(key.as_str(), "v")),
         };
-        let id = self.stage.ask(place, request);
-        self.open.insert(id, (key, floor));
+        let id = self.harness.send_request(index, request);
+        self.pending.insert(id, (key, min_revision));
     }
 
-    fn slot(&mut self) -> Slot {
-        let members = self.stage.sim.world().members.len();
-        Slot(u32::try_from(self.dice.place(members)).expect("few members"))
+    fn random_slot(&mut self) -> Slot {
+        let members = self.harness.sim.world().members.len();
+        Slot(u32::try_from(self.rng.index(members)).expect("few members"))
     }
 
-    fn strike(&mut self) {
-        let members = self.stage.sim.world().members.len();
-        let slot = self.slot();
-        match self.dice.roll(10) {
-            0 | 1 => self.stage.sim.crash(slot),
+    fn inject_random_fault(&mut self) {
+        let members = self.harness.sim.world().members.len();
+        let slot = self.random_slot();
+        match self.rng.below(10) {
+            0 | 1 => self.harness.sim.crash(slot),
             2..=4 => {
                 for index in 0..members {
                     let slot = Slot(u32::try_from(index).expect("few members"));
-                    self.stage.sim.restart(slot);
-                    self.stage.sim.resume(slot);
+                    self.harness.sim.restart(slot);
+                    self.harness.sim.resume(slot);
                 }
             }
-            5 => self.stage.sim.pause(slot),
-            6 => self.stage.cut(&[slot.index()]),
-            7 | 8 => self.stage.heal(),
+            5 => self.harness.sim.pause(slot),
+            6 => self.harness.partition(&[slot.index()]),
+            7 | 8 => self.harness.heal(),
             _ => {
-                let span = Span::millis(1 + self.dice.roll(60));
-                let member = &mut self.stage.sim.world_mut().members[slot.index()];
+                let span = Span::millis(1 + self.rng.below(60));
+                let member = &mut self.harness.sim.world_mut().members[slot.index()];
                 member.disk_mut().set_fsync(Dist::Constant(span));
             }
         }
     }
 
-    /// The faults end; within half a minute everybody must agree.
-    fn calm(&mut self) {
-        self.stage.heal();
-        for index in 0..self.stage.sim.world().members.len() {
+    /// Ends all faults and checks that the members converge within 30 s.
+    fn heal_and_verify(&mut self) {
+        self.harness.heal();
+        for index in 0..self.harness.sim.world().members.len() {
             let slot = Slot(u32::try_from(index).expect("few members"));
-            self.stage.sim.restart(slot);
-            self.stage.sim.resume(slot);
-            assert_eq!(self.stage.sim.state(slot), ActorState::Running);
-            let disk = self.stage.sim.world_mut().members[index].disk_mut();
+            self.harness.sim.restart(slot);
+            self.harness.sim.resume(slot);
+            assert_eq!(self.harness.sim.state(slot), ActorState::Running);
+            let disk = self.harness.sim.world_mut().members[index].disk_mut();
             disk.set_fsync(Dist::Constant(Span::millis(3)));
         }
         self.run(Span::secs(30));
-        assert!(self.stage.leader().is_some(), "a healthy cluster has a leader");
-        let (_, last) = self.stage.call(0, EtcdRequest::Put(PutRequest::new("last", "v")));
+        assert!(self.harness.leader().is_some(), "a healthy cluster has a leader");
+        let (_, last) = self.harness.call(0, EtcdRequest::Put(PutRequest::new("last", "v")));
         assert!(last.is_ok(), "a healthy cluster takes a write: {last:?}");
         self.run(Span::secs(1));
-        let members = &self.stage.sim.world().members;
+        let members = &self.harness.sim.world().members;
         let hash = |member: &Member| member.store().hash_kv(0).map(|hash| hash.hash);
         for member in members {
             assert_eq!(member.waiting(), 0, "every request is answered in the end");
             assert_eq!(hash(member), hash(&members[0]), "all stores are equal");
         }
         let missed: Vec<_> =
-            self.ghost.revisions.keys().filter(|r| !self.seen.contains(r)).collect();
+            self.checker.revisions.keys().filter(|r| !self.watched_revisions.contains(r)).collect();
         assert!(missed.is_empty(), "the watcher missed {missed:?}");
         for (key, revision) in &self.acknowledged {
             let found = members[0].store().get(key).map(|kv| kv.mod_revision);
@@ -234,29 +233,29 @@ impl Storm {
     }
 }
 
-fn storm(members: usize, seed: u64) -> (u64, usize, usize) {
+fn run_storm(members: usize, seed: u64) -> (u64, usize, usize) {
     let mut storm = Storm::new(members, seed);
     for _ in 0..150 {
-        for _ in 0..storm.dice.roll(4) {
-            storm.ask();
+        for _ in 0..storm.rng.below(4) {
+            storm.send_random_request();
         }
-        if storm.dice.roll(4) == 0 {
-            storm.strike();
+        if storm.rng.below(4) == 0 {
+            storm.inject_random_fault();
         }
-        let span = Span::millis(1 + storm.dice.roll(400));
+        let span = Span::millis(1 + storm.rng.below(400));
         storm.run(span);
     }
-    storm.calm();
-    (storm.stage.sim.digest().value(), storm.acknowledged.len(), storm.ghost.snapshots)
+    storm.heal_and_verify();
+    (storm.harness.sim.digest().value(), storm.acknowledged.len(), storm.checker.snapshots)
 }
 
 #[test]
-fn storms_over_three_and_five_members_lose_nothing() {
+fn random_faults_lose_no_writes_with_three_or_five_members() {
     let mut writes = 0;
     let mut snapshots = 0;
     for seed in 1..=40 {
         let members = if seed % 2 == 0 { 5 } else { 3 };
-        let (_, written, restored) = storm(members, seed);
+        let (_, written, restored) = run_storm(members, seed);
         writes += written;
         snapshots += restored;
     }
@@ -265,7 +264,7 @@ fn storms_over_three_and_five_members_lose_nothing() {
 }
 
 #[test]
-fn a_storm_is_the_same_storm_again() {
-    assert_eq!(storm(3, 7), storm(3, 7));
-    assert_ne!(storm(3, 7).0, storm(3, 8).0);
+fn same_seed_gives_the_same_run() {
+    assert_eq!(run_storm(3, 7), run_storm(3, 7));
+    assert_ne!(run_storm(3, 7).0, run_storm(3, 8).0);
 }

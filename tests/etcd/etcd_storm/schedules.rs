@@ -1,4 +1,4 @@
-//! Schedules aimed at reads, changes of members and healed links, each on a whole cluster.
+//! Targeted fault schedules on a full cluster, covering reads, membership changes and healed links.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use prova::scenario::{Overrides, load};
 use prova::wire::Note;
 
 /// Runs `steps` on several seeds, with etcd-1 leading from 10 s on; `expect` must hold in each.
-fn runs(members: u32, steps: &[(&str, &str)], expect: &str) -> Vec<Run> {
+fn run_seeds(members: u32, steps: &[(&str, &str)], expect: &str) -> Vec<Run> {
     let step = |(at, action): &(&str, &str)| {
         let is_command = !action.contains('(');
         let action = if is_command { format!("etcdctl({action:?})") } else { (*action).to_owned() };
@@ -25,10 +25,12 @@ fn runs(members: u32, steps: &[(&str, &str)], expect: &str) -> Vec<Run> {
     );
     let loaded =
         load(&["t.ron"], &Overrides::default(), &InMemorySources::new().with("t.ron", text));
-    let recovers_in_vain =
-        loaded.diagnostics.iter().any(|it| format!("{it:?}").contains("\"recover\""));
+    let warns_about_recover = loaded
+        .diagnostics
+        .iter()
+        .any(|diagnostic| format!("{diagnostic:?}").contains("\"recover\""));
     assert!(
-        !recovers_in_vain,
+        !warns_about_recover,
         "a removed member is something to recover: {:?}",
         loaded.diagnostics
     );
@@ -39,28 +41,28 @@ fn runs(members: u32, steps: &[(&str, &str)], expect: &str) -> Vec<Run> {
         let report = run.finish();
         assert_eq!(report.violations, [], "seed {seed}");
         let outcomes = &report.outcomes;
-        assert!(!outcomes.iter().any(|it| it.is_broken()), "seed {seed}: {outcomes:?}");
+        assert!(!outcomes.iter().any(|outcome| outcome.is_broken()), "seed {seed}: {outcomes:?}");
         run
     };
     (1..=4).map(run).collect()
 }
 
 /// The expectation that a `get` at 80 s is answered, or fails.
-fn last_get(failed: bool) -> String {
+fn expect_last_get(failed: bool) -> String {
     let answer = format!(r#"answer(to: "etcdctl get last", failed: {failed})"#);
     format!(r#"eventually(that: {answer}, from: "80s", within: "6s")"#)
 }
 
-/// The members of which the story says that they stopped because they were removed.
-fn stopped(run: &Run) -> Vec<String> {
+/// The members that stopped because they were removed.
+fn stopped_members(run: &Run) -> Vec<String> {
     let facts = run.seen().expect("an observed run").facts.iter();
-    let told = facts.filter_map(|(_, fact)| {
+    let members = facts.filter_map(|(_, fact)| {
         let FactKind::Noted(Note::Fault { name: "member_removed", target, .. }) = &fact.what else {
             return None;
         };
         Some(target.to_string())
     });
-    told.collect()
+    members.collect()
 }
 
 #[test]
@@ -77,34 +79,34 @@ fn a_deposed_leader_with_late_acknowledgements_gives_no_stale_value() {
     ];
     let expect = r#"always(that: linearizable(key: "price")),
         eventually(that: answer(to: "etcdctl put price 15", failed: false), from: "39s", within: "300ms")"#;
-    runs(3, &steps, expect);
+    run_seeds(3, &steps, expect);
 }
 
 #[test]
-fn a_member_that_loses_its_second_disk_stays_out_whatever_a_lagging_peer_remembers() {
-    for lags in ["crash(etcd(2))", "partition(a: [etcd(2)], b: [etcd(1), etcd(3), etcd(4)])"] {
+fn member_cannot_rejoin_through_a_lagging_peer_after_a_second_disk_loss() {
+    for fault in ["crash(etcd(2))", "partition(a: [etcd(2)], b: [etcd(1), etcd(3), etcd(4)])"] {
         let steps = [
             ("16s", "lose_disk(etcd(3))"),
             ("20s", "member remove etcd-3"),
             ("25s", "member add etcd-3"),
-            ("28s", lags),
+            ("28s", fault),
             ("30s", "recover(etcd(3))"),
             ("50s", "lose_disk(etcd(3))"),
             ("55s", "recover(etcd(3))"),
             ("80s", "get last --endpoints=etcd-3"),
         ];
-        runs(5, &steps, &last_get(true));
+        run_seeds(5, &steps, &expect_last_get(true));
     }
 }
 
 #[test]
-fn a_machine_gets_a_new_member_again_and_again() {
+fn member_can_be_replaced_repeatedly_on_one_machine() {
     let steps = [
         ("16s", "lose_disk(etcd(3))"),
         ("18s", "member remove etcd-3"),
         ("20s", "member add etcd-3"),
         ("22s", "recover(etcd(3))"),
-        // This one is down when it is removed, and never hears of it.
+        // This member is down during its removal and is never notified.
         ("40s", "crash(etcd(3))"),
         ("48s", "member remove etcd-3"),
         ("50s", "member add etcd-3 --learner"),
@@ -113,13 +115,13 @@ fn a_machine_gets_a_new_member_again_and_again() {
         ("70s", "crash(etcd(1))"),
         ("80s", "get last --endpoints=etcd-3"),
     ];
-    for run in runs(3, &steps, &last_get(false)) {
-        assert!(stopped(&run).is_empty());
+    for run in run_seeds(3, &steps, &expect_last_get(false)) {
+        assert!(stopped_members(&run).is_empty());
     }
 }
 
 #[test]
-fn a_peer_that_missed_an_admission_does_not_stop_the_new_member() {
+fn peer_that_missed_a_member_add_does_not_stop_the_new_member() {
     let steps = [
         ("20s", "member remove etcd-2"),
         ("26s", "partition(a: [etcd(3)], b: [etcd(1), etcd(2), etcd(4), etcd(5)])"),
@@ -129,32 +131,32 @@ fn a_peer_that_missed_an_admission_does_not_stop_the_new_member() {
         ("45s", "heal()"),
         ("80s", "get last --endpoints=etcd-2"),
     ];
-    for run in runs(5, &steps, &last_get(false)) {
-        assert_eq!(stopped(&run), ["etcd-2"], "only the old member stops");
+    for run in run_seeds(5, &steps, &expect_last_get(false)) {
+        assert_eq!(stopped_members(&run), ["etcd-2"], "only the old member stops");
         let metrics = &run.seen().expect("an observed run").metrics;
         assert_eq!(metrics.raft_leader_known().as_deref(), Some("etcd-2"));
     }
 }
 
 #[test]
-fn the_answer_to_a_removed_member_does_not_stop_its_successor() {
+fn response_to_a_removed_member_does_not_stop_its_replacement() {
     let steps = [
         ("16s", "partition(a: [etcd(5)], b: [etcd(1), etcd(2), etcd(3)], for: \"12s\")"),
-        // Its requests for votes reach etcd-4 when its successor runs.
+        // The old member's vote requests reach etcd-4 after its replacement has started.
         ("16s", r#"slow_link(a: etcd(5), b: etcd(4), latency: "20s")"#),
         ("23s", "member remove etcd-5"),
         ("25s", "member add etcd-5"),
         ("27s", "recover(etcd(5))"),
         ("80s", "get last --endpoints=etcd-5"),
     ];
-    runs(5, &steps, &last_get(false));
+    run_seeds(5, &steps, &expect_last_get(false));
 }
 
 #[test]
-fn a_leader_that_is_removed_is_told_and_the_time_without_a_leader_is_counted() {
+fn removed_leader_stops_and_leaderless_time_is_recorded() {
     let steps = [("20s", "member remove etcd-1"), ("80s", "get last")];
-    for run in runs(3, &steps, &last_get(false)) {
-        assert_eq!(stopped(&run), ["etcd-1"]);
+    for run in run_seeds(3, &steps, &expect_last_get(false)) {
+        assert_eq!(stopped_members(&run), ["etcd-1"]);
         let metrics = &run.seen().expect("an observed run").metrics;
         let (since, span) = *metrics.leaderless.last().expect("a stretch without a leader");
         assert!(since.as_secs() == 20 && span > Span::millis(800), "{since} {span}");
@@ -162,13 +164,13 @@ fn a_leader_that_is_removed_is_told_and_the_time_without_a_leader_is_counted() {
 }
 
 #[test]
-fn a_follower_serves_soon_after_its_link_is_sound_again() {
+fn follower_serves_reads_soon_after_its_link_heals() {
     for fault in ["loss: 0.6", "loss: 1.0", r#"latency: "2m""#, r#"jitter: "5m""#] {
-        for lasting in [r#", for: "55s""#, ""] {
-            let slow = format!("slow_link(a: etcd(1), b: etcd(3), {fault}{lasting})");
+        for duration in [r#", for: "55s""#, ""] {
+            let slow = format!("slow_link(a: etcd(1), b: etcd(3), {fault}{duration})");
             let steps =
                 [("20s", slow.as_str()), ("77s", "heal()"), ("80s", "get last --endpoints=etcd-3")];
-            runs(3, &steps, &last_get(false));
+            run_seeds(3, &steps, &expect_last_get(false));
         }
     }
 }

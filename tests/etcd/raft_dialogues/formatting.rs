@@ -1,23 +1,23 @@
-//! How entries, facts and messages are written in a dialogue.
+//! Formats entries, facts and messages for the transcripts.
 
 use prova::raft::{Body, Entry, Fact, Payload};
 
 use super::Packet;
 
-pub(crate) fn text(entry: &Entry<String>) -> String {
+pub(crate) fn payload_text(entry: &Entry<String>) -> String {
     match &entry.payload {
         Payload::Empty => "-".to_owned(),
         Payload::Normal(data) => data.clone(),
     }
 }
 
-/// An index and its term, the way the paper draws them: `7t3`.
-pub(crate) fn position(position: prova::raft::Position) -> String {
+/// Formats an index and its term, for example `7t3`.
+pub(crate) fn format_position(position: prova::raft::Position) -> String {
     format!("{}t{}", position.index, position.term)
 }
 
 pub(crate) fn describe_entry(entry: &Entry<String>) -> String {
-    format!("{} {}", position(entry.position()), text(entry))
+    format!("{} {}", format_position(entry.position()), payload_text(entry))
 }
 
 pub(crate) fn describe_fact(fact: Fact) -> String {
@@ -35,17 +35,17 @@ pub(crate) fn describe_fact(fact: Fact) -> String {
     }
 }
 
-pub(crate) fn describe(message: &Packet) -> String {
+pub(crate) fn describe_message(message: &Packet) -> String {
     let head =
         format!("{}->{} {} term={}", message.from, message.to, message.body.name(), message.term);
     let rest = match &message.body {
         Body::Append { prev, entries, commit } => {
             let entries: Vec<String> = entries.iter().map(describe_entry).collect();
-            format!(" prev={} commit={commit} [{}]", position(*prev), entries.join(", "))
+            format!(" prev={} commit={commit} [{}]", format_position(*prev), entries.join(", "))
         }
         Body::AppendAccepted { index } => format!(" matches to {index}"),
         Body::AppendRejected { rejected, hint } => {
-            format!(" rejects {rejected}, hint {}", position(*hint))
+            format!(" rejects {rejected}, hint {}", format_position(*hint))
         }
         Body::Heartbeat { commit, context } => {
             format!(
@@ -57,12 +57,12 @@ pub(crate) fn describe(message: &Packet) -> String {
             context.map_or(String::new(), |context| format!(" read={}", context.0))
         }
         Body::Vote { last, transfer, .. } => {
-            let why = if *transfer { " by transfer" } else { "" };
-            format!(" last={}{why}", position(*last))
+            let reason = if *transfer { " by transfer" } else { "" };
+            format!(" last={}{reason}", format_position(*last))
         }
         Body::VoteResponse { granted, .. } => if *granted { " yes" } else { " no" }.to_owned(),
         Body::Snapshot(snapshot) => {
-            format!(" at {}: {}", position(snapshot.position), snapshot.data)
+            format!(" at {}: {}", format_position(snapshot.position), snapshot.data)
         }
         Body::TimeoutNow => String::new(),
         Body::TransferLeader { to } => format!(" to {to}"),

@@ -1,9 +1,8 @@
-//! Raft, told as dialogues: `tests/dialogues/raft/*.txt`.
+//! Transcript tests for Raft: `tests/dialogues/raft/*.txt`.
 //!
-//! The partner is a handful of nodes with disks and a list of messages under way. Nothing
-//! happens by itself: every tick, delivery and fsync is a command, so each file is a story that
-//! can be read from top to bottom. Jitter is 0 unless `jitter` sets it, so a node campaigns after
-//! exactly the election time-out.
+//! Commands run against a few nodes with disks and a list of in-flight messages. Every tick, delivery and
+//! fsync is an explicit command. Jitter is 0 unless `jitter` sets it, so a node campaigns after exactly the
+//! election timeout.
 
 use crate::dialogue;
 
@@ -17,114 +16,116 @@ use prova::raft::{
     VoterSet, Write,
 };
 
-use formatting::{describe, describe_entry, describe_fact, position, text};
+use formatting::{describe_entry, describe_fact, describe_message, format_position, payload_text};
 
 type Packet = Message<String, String>;
 
-/// What `ready` has handed out and `persist` has not finished.
-struct Pending {
+/// A write from `ready` that has not been persisted yet.
+struct PendingWrite {
     number: u64,
     write: Option<Write<String, String>>,
-    promises: Vec<Packet>,
+    after_write: Vec<Packet>,
 }
 
-struct Member {
+struct TestNode {
     node: Option<Node<String, String>>,
     disk: Storage<String, String>,
-    pending: VecDeque<Pending>,
+    pending: VecDeque<PendingWrite>,
     applied: Vec<String>,
     jitter: u32,
-    alone: bool,
+    isolated: bool,
 }
 
 #[derive(Default)]
-struct Group {
-    members: Vec<Member>,
+struct RaftGroup {
+    members: Vec<TestNode>,
     config: Option<Config>,
     network: Vec<Packet>,
     out: String,
 }
 
-/// The words of a command: plain ones, and `name=value`.
-struct Words<'a>(Vec<&'a str>);
+/// Positional and `name=value` arguments.
+struct CommandArgs<'a>(Vec<&'a str>);
 
-impl Words<'_> {
-    fn plain(&self, place: usize) -> Option<&str> {
-        self.0.iter().filter(|word| !word.contains('=')).nth(place).copied()
+impl CommandArgs<'_> {
+    fn positional(&self, index: usize) -> Option<&str> {
+        self.0.iter().filter(|word| !word.contains('=')).nth(index).copied()
     }
 
     fn named<T: std::str::FromStr>(&self, name: &str) -> Option<T> {
-        let of = |word: &&str| {
+        let value_of = |word: &&str| {
             word.split_once('=').filter(|(key, _)| *key == name).map(|p| p.1.to_owned())
         };
-        self.0.iter().find_map(of).and_then(|value| value.parse().ok())
+        self.0.iter().find_map(value_of).and_then(|value| value.parse().ok())
     }
 
-    fn number(&self, place: usize) -> Option<u64> {
-        self.plain(place).and_then(|word| word.parse().ok())
+    fn number(&self, index: usize) -> Option<u64> {
+        self.positional(index).and_then(|word| word.parse().ok())
     }
 }
 
 #[test]
-fn every_dialogue_goes_as_written() {
-    dialogue::hold("raft", Group::default, |group, command| group.answer(command));
+fn raft_transcripts_match() {
+    dialogue::run_dialogues("raft", RaftGroup::default, |group, command| {
+        group.run_command(command)
+    });
 }
 
-impl Group {
-    fn answer(&mut self, command: &str) -> String {
-        let words = Words(command.split_whitespace().collect());
+impl RaftGroup {
+    fn run_command(&mut self, command: &str) -> String {
+        let args = CommandArgs(command.split_whitespace().collect());
         self.out.clear();
-        self.obey(&words)
+        self.execute(&args)
             .unwrap_or_else(|| self.out.push_str("? this command is not understood\n"));
         std::mem::take(&mut self.out)
     }
 
-    fn obey(&mut self, words: &Words<'_>) -> Option<()> {
-        let id = words.number(1);
-        match words.plain(0)? {
-            "add-nodes" => self.add(id?, words),
-            "jitter" => self.member(id?)?.jitter = u32::try_from(words.number(2)?).ok()?,
-            "tick" => self.tick(id?, words.named("times").unwrap_or(1))?,
+    fn execute(&mut self, args: &CommandArgs<'_>) -> Option<()> {
+        let id = args.number(1);
+        match args.positional(0)? {
+            "add-nodes" => self.add_nodes(id?, args),
+            "jitter" => self.member(id?)?.jitter = u32::try_from(args.number(2)?).ok()?,
+            "tick" => self.tick(id?, args.named("times").unwrap_or(1))?,
             "tick-election" => {
                 let ticks = self.config.as_ref()?.election_tick;
                 self.tick(id?, ticks)?;
             }
             "campaign" => self.node(id?)?.campaign(),
             "propose" => {
-                let data = words.plain(2)?.to_owned();
+                let data = args.positional(2)?.to_owned();
                 let outcome = self.node(id?)?.propose(data);
                 writeln!(self.out, "{outcome:?}").ok()?;
             }
             "read-index" => {
-                let outcome = self.node(id?)?.read_index(ReadContext(words.number(2)?));
+                let outcome = self.node(id?)?.read_index(ReadContext(args.number(2)?));
                 writeln!(self.out, "{outcome:?}").ok()?;
             }
-            "transfer-leader" => self.node(id?)?.transfer_leader(NodeId(words.number(2)?)),
+            "transfer-leader" => self.node(id?)?.transfer_leader(NodeId(args.number(2)?)),
             "forget-leader" => self.node(id?)?.forget_leader(),
             "report-unreachable" => {
-                self.node(id?)?.report_unreachable(NodeId(words.number(2)?));
+                self.node(id?)?.report_unreachable(NodeId(args.number(2)?));
             }
             "report-snapshot" => {
-                let delivered = words.plain(3)? == "ok";
-                self.node(id?)?.report_snapshot(NodeId(words.number(2)?), delivered);
+                let delivered = args.positional(3)? == "ok";
+                self.node(id?)?.report_snapshot(NodeId(args.number(2)?), delivered);
             }
-            "compact" => self.compact(id?, words.number(2)?)?,
+            "compact" => self.compact(id?, args.number(2)?)?,
             "ready" => self.ready(id?)?,
             "persist" => self.persist(id?)?,
             "process" => self.process(id?)?,
-            "deliver" => self.deliver(words)?,
-            "drop" => self.lose(words),
+            "deliver" => self.deliver(args)?,
+            "drop" => self.drop_messages(args),
             "messages" => self.show_network()?,
-            "isolate" => self.member(id?)?.alone = true,
-            "join" => self.member(id?)?.alone = false,
-            "stabilize" => self.stabilize(words)?,
-            // The same, without a word about it.
+            "isolate" => self.member(id?)?.isolated = true,
+            "join" => self.member(id?)?.isolated = false,
+            "stabilize" => self.stabilize(args)?,
+            // Like `stabilize`, but without output.
             "settle" => {
-                self.stabilize(words)?;
+                self.stabilize(args)?;
                 self.out.clear();
             }
             "crash" => self.crash(id?)?,
-            "write-log" => self.write_log(id?, words)?,
+            "write-log" => self.write_log(id?, args)?,
             "restart" => self.restart(id?)?,
             "raft-state" => self.show_states()?,
             "raft-log" => self.show_log(id?)?,
@@ -138,30 +139,30 @@ impl Group {
         Some(())
     }
 
-    fn add(&mut self, count: u64, words: &Words<'_>) {
+    fn add_nodes(&mut self, count: u64, args: &CommandArgs<'_>) {
         let mut config = Config::new(NodeId(1));
-        config.pre_vote = words.named("pre-vote").unwrap_or(config.pre_vote);
-        config.check_quorum = words.named("check-quorum").unwrap_or(config.check_quorum);
-        config.max_inflight_msgs = words.named("inflight").unwrap_or(config.max_inflight_msgs);
-        config.max_size_per_msg = words.named("size").unwrap_or(config.max_size_per_msg);
+        config.pre_vote = args.named("pre-vote").unwrap_or(config.pre_vote);
+        config.check_quorum = args.named("check-quorum").unwrap_or(config.check_quorum);
+        config.max_inflight_msgs = args.named("inflight").unwrap_or(config.max_inflight_msgs);
+        config.max_size_per_msg = args.named("size").unwrap_or(config.max_size_per_msg);
         let voters = VoterSet::new((1..=count).map(NodeId));
         for id in 1..=count {
             let disk = Storage::new(voters.clone());
             let config = Config { id: NodeId(id), ..config.clone() };
             let node = Node::start(config, &disk).ok();
-            self.members.push(Member {
+            self.members.push(TestNode {
                 node,
                 disk,
                 pending: VecDeque::new(),
                 applied: Vec::new(),
                 jitter: 0,
-                alone: false,
+                isolated: false,
             });
         }
         self.config = Some(config);
     }
 
-    fn member(&mut self, id: u64) -> Option<&mut Member> {
+    fn member(&mut self, id: u64) -> Option<&mut TestNode> {
         self.members.get_mut(usize::try_from(id.checked_sub(1)?).ok()?)
     }
 
@@ -176,7 +177,7 @@ impl Group {
         Some(())
     }
 
-    /// Takes what the node hands out; writes and promises wait for `persist`.
+    /// Handles the node's `Ready`. Writes and the messages that depend on them wait for `persist`.
     fn ready(&mut self, id: u64) -> Option<()> {
         let node = self.node(id)?;
         if !node.has_ready() {
@@ -184,25 +185,25 @@ impl Group {
         }
         let ready = node.ready();
         self.show_ready(id, &ready);
-        self.post(ready.messages);
+        self.send(ready.messages);
         let member = self.member(id)?;
         for entry in &ready.committed {
-            member.applied.push(text(entry));
+            member.applied.push(payload_text(entry));
         }
         if let (Some(last), Some(node)) = (ready.committed.last(), &mut member.node) {
             node.applied(last.index);
         }
         if ready.write.is_some() || !ready.messages_after_write.is_empty() {
-            member.pending.push_back(Pending {
+            member.pending.push_back(PendingWrite {
                 number: ready.number,
                 write: ready.write,
-                promises: ready.messages_after_write,
+                after_write: ready.messages_after_write,
             });
         }
         Some(())
     }
 
-    /// The disk finishes the oldest write.
+    /// Completes the oldest pending write.
     fn persist(&mut self, id: u64) -> Option<()> {
         let member = self.member(id)?;
         let Some(pending) = member.pending.pop_front() else { return Some(()) };
@@ -215,11 +216,11 @@ impl Group {
             member.applied = vec![snapshot.data];
             node.applied(snapshot.position.index);
         }
-        self.post(pending.promises);
+        self.send(pending.after_write);
         Some(())
     }
 
-    /// `ready` and `persist` until the node has nothing more to say.
+    /// Repeats `ready` and `persist` until the node is idle.
     fn process(&mut self, id: u64) -> Option<()> {
         loop {
             let member = self.member(id)?;
@@ -234,33 +235,33 @@ impl Group {
         }
     }
 
-    fn post(&mut self, messages: Vec<Packet>) {
+    fn send(&mut self, messages: Vec<Packet>) {
         for message in messages {
-            let mut alone = |id: NodeId| self.member(id.0).is_none_or(|member| member.alone);
-            if !(alone(message.from) || alone(message.to)) {
+            let mut isolated = |id: NodeId| self.member(id.0).is_none_or(|member| member.isolated);
+            if !(isolated(message.from) || isolated(message.to)) {
                 self.network.push(message);
             }
         }
     }
 
-    /// The messages that a command means: `to=`, `from=`, `type=`; all if it names nothing.
-    fn select(&mut self, words: &Words<'_>) -> Vec<Packet> {
-        let (to, from) = (words.named("to"), words.named("from"));
-        let name: Option<String> = words.named("type");
-        let means = |message: &Packet| {
+    /// Removes the messages that match the optional filters `to=`, `from=` and `type=`.
+    fn take_matching(&mut self, args: &CommandArgs<'_>) -> Vec<Packet> {
+        let (to, from) = (args.named("to"), args.named("from"));
+        let name: Option<String> = args.named("type");
+        let matches = |message: &Packet| {
             to.is_none_or(|to| message.to == NodeId(to))
                 && from.is_none_or(|from| message.from == NodeId(from))
                 && name.as_ref().is_none_or(|name| message.body.name() == name)
         };
-        let (meant, others) = std::mem::take(&mut self.network).into_iter().partition(means);
+        let (selected, others) = std::mem::take(&mut self.network).into_iter().partition(matches);
         self.network = others;
-        meant
+        selected
     }
 
-    fn deliver(&mut self, words: &Words<'_>) -> Option<()> {
-        let keep: bool = words.named("keep").unwrap_or(false);
-        for message in self.select(words) {
-            writeln!(self.out, "{}", describe(&message)).ok()?;
+    fn deliver(&mut self, args: &CommandArgs<'_>) -> Option<()> {
+        let keep: bool = args.named("keep").unwrap_or(false);
+        for message in self.take_matching(args) {
+            writeln!(self.out, "{}", describe_message(&message)).ok()?;
             if keep {
                 self.network.push(message.clone());
             }
@@ -271,16 +272,16 @@ impl Group {
         Some(())
     }
 
-    fn lose(&mut self, words: &Words<'_>) {
-        for message in self.select(words) {
-            let line = describe(&message);
+    fn drop_messages(&mut self, args: &CommandArgs<'_>) {
+        for message in self.take_matching(args) {
+            let line = describe_message(&message);
             self.out.push_str(&format!("lost: {line}\n"));
         }
     }
 
-    /// Processes and delivers until nothing moves any more; numbers limit it to some members.
-    fn stabilize(&mut self, words: &Words<'_>) -> Option<()> {
-        let named: Vec<u64> = (1..).map_while(|place| words.number(place)).collect();
+    /// Processes and delivers until all nodes are idle. IDs in `args` restrict this to those members.
+    fn stabilize(&mut self, args: &CommandArgs<'_>) -> Option<()> {
+        let named: Vec<u64> = (1..).map_while(|index| args.number(index)).collect();
         let all = 1..=self.members.len() as u64;
         let ids: Vec<u64> = if named.is_empty() { all.collect() } else { named };
         loop {
@@ -290,17 +291,17 @@ impl Group {
                     self.process(*id)?;
                 }
             }
-            let (inside, others) = std::mem::take(&mut self.network)
+            let (deliverable, others) = std::mem::take(&mut self.network)
                 .into_iter()
                 .partition(|m: &Packet| ids.contains(&m.to.0));
             self.network = others;
-            let inside: Vec<Packet> = inside;
-            for message in &inside {
+            let deliverable: Vec<Packet> = deliverable;
+            for message in &deliverable {
                 if let Some(node) = self.node(message.to.0) {
                     node.step(message.clone());
                 }
             }
-            if inside.is_empty() && self.out.len() == before {
+            if deliverable.is_empty() && self.out.len() == before {
                 return Some(());
             }
         }
@@ -313,15 +314,15 @@ impl Group {
         Some(())
     }
 
-    /// Gives a member a log with entries of the named terms, as if it came back with that disk.
-    fn write_log(&mut self, id: u64, words: &Words<'_>) -> Option<()> {
-        let terms: Vec<u64> = (2..).map_while(|place| words.number(place)).collect();
+    /// Restarts a member with a log whose entries have the given terms.
+    fn write_log(&mut self, id: u64, args: &CommandArgs<'_>) -> Option<()> {
+        let terms: Vec<u64> = (2..).map_while(|index| args.number(index)).collect();
         let entries = (1..)
             .zip(&terms)
             .map(|(index, term)| Entry { term: *term, index, payload: Payload::Empty })
             .collect();
         let hard_state =
-            HardState { term: words.named("term")?, vote: None, commit: words.named("commit")? };
+            HardState { term: args.named("term")?, vote: None, commit: args.named("commit")? };
         let write = Write {
             number: 0,
             hard_state: Some(hard_state),
@@ -367,7 +368,7 @@ impl Group {
                 parts.push(format!("term={} vote={vote} commit={}", hard.term, hard.commit));
             }
             if let Some(snapshot) = &write.snapshot {
-                parts.push(format!("snapshot at {}", position(snapshot.position)));
+                parts.push(format!("snapshot at {}", format_position(snapshot.position)));
             }
             if !write.entries.is_empty() {
                 let entries: Vec<String> = write.entries.iter().map(describe_entry).collect();
@@ -376,9 +377,12 @@ impl Group {
             let sync = if write.must_sync { "fsync" } else { "no fsync" };
             line(format!("writes ({sync}): {}", parts.join("; ")));
         }
-        ready.messages.iter().for_each(|message| line(format!("sends {}", describe(message))));
+        ready
+            .messages
+            .iter()
+            .for_each(|message| line(format!("sends {}", describe_message(message))));
         for message in &ready.messages_after_write {
-            line(format!("after the write sends {}", describe(message)));
+            line(format!("after the write sends {}", describe_message(message)));
         }
         if !ready.committed.is_empty() {
             let entries: Vec<String> = ready.committed.iter().map(describe_entry).collect();
@@ -391,7 +395,7 @@ impl Group {
 
     fn show_network(&mut self) -> Option<()> {
         for message in &self.network {
-            writeln!(self.out, "{}", describe(message)).ok()?;
+            writeln!(self.out, "{}", describe_message(message)).ok()?;
         }
         Some(())
     }
@@ -409,7 +413,7 @@ impl Group {
                 node.role().name(),
                 node.term(),
                 node.commit(),
-                position(node.last()),
+                format_position(node.last()),
                 node.election_elapsed(),
             )
             .ok()?;
@@ -421,8 +425,13 @@ impl Group {
         let node = self.member(id)?.node.as_ref()?;
         let mut lines = format!("commit={} applied={}\n", node.commit(), node.applied_index());
         if let Some(snapshot) = node.snapshot() {
-            writeln!(lines, "snapshot at {}: {}", position(snapshot.position), snapshot.data)
-                .ok()?;
+            writeln!(
+                lines,
+                "snapshot at {}: {}",
+                format_position(snapshot.position),
+                snapshot.data
+            )
+            .ok()?;
         }
         for entry in node.entries() {
             writeln!(lines, "{}", describe_entry(entry)).ok()?;

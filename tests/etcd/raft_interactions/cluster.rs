@@ -1,17 +1,16 @@
-//! The commands of the interaction files, carried out on our nodes.
+//! Executes the commands of the interaction files on our nodes.
 
 use prova::raft::{
     Body, Change, ConfChange, Config, HardState, Message, Node, NodeId, Options, Position,
     ReadOnly, Snapshot, Storage, Transition, VoterSet, Write,
 };
 
-use super::member::{Delivery, Member};
-use super::transcript::{self, Command};
+use super::member::{Delivery, NodeDriver};
+use super::transcript::{self, TestProposal};
 
 /// The election time-out of upstream's test environment \[ticks\].
 const ELECTION_TICK: u32 = 3;
 
-/// The words after a command's name.
 struct Args<'a>(Vec<&'a str>);
 
 impl Args<'_> {
@@ -34,26 +33,26 @@ impl Args<'_> {
 }
 
 #[derive(Default)]
-pub(super) struct Cluster {
-    members: Vec<Member>,
+pub(super) struct InteractionEnv {
+    members: Vec<NodeDriver>,
     network: Vec<Delivery>,
     /// At `log-level none` upstream records no output.
     is_muted: bool,
 }
 
-/// A piece of work of one node, with the heading of its output.
-type Work = (&'static str, fn(&mut Member, &mut Vec<Delivery>) -> String);
+/// The output heading and the function of a task on one node.
+type NodeTask = (&'static str, fn(&mut NodeDriver, &mut Vec<Delivery>) -> String);
 
-const READY: Work = ("handling Ready", Member::process_ready);
-const APPEND: Work = ("processing append thread", Member::append_thread);
-const APPLY: Work = ("processing apply thread", Member::apply_thread);
+const READY: NodeTask = ("handling Ready", NodeDriver::process_ready);
+const APPEND: NodeTask = ("processing append thread", NodeDriver::append_thread);
+const APPLY: NodeTask = ("processing apply thread", NodeDriver::apply_thread);
 
-fn place(id: u64) -> usize {
+fn member_index(id: u64) -> usize {
     usize::try_from(id - 1).expect("few nodes")
 }
 
-impl Cluster {
-    /// Carries out one command and answers its output.
+impl InteractionEnv {
+    /// Executes one command and returns its output.
     pub(super) fn run(&mut self, command: &str, input: &[&str]) -> Result<String, String> {
         let command = command.replace(", ", ",");
         let mut words = command.split_whitespace();
@@ -68,9 +67,9 @@ impl Cluster {
                 out = self.stabilize(&Vec::from_iter(1..=self.members.len() as u64))
             }
             ("stabilize", _) => out = self.stabilize(&ids),
-            ("process-ready", _) => out = self.each(&ids, READY),
-            ("process-append-thread", _) => out = self.each(&ids, APPEND),
-            ("process-apply-thread", _) => out = self.each(&ids, APPLY),
+            ("process-ready", _) => out = self.run_task(&ids, READY),
+            ("process-append-thread", _) => out = self.run_task(&ids, APPEND),
+            ("process-apply-thread", _) => out = self.run_task(&ids, APPLY),
             ("deliver-msgs", _) => {
                 let drops = args.list("drop").into_iter().map(|id| (id, true));
                 for (id, drop) in ids.iter().map(|id| (*id, false)).chain(drops) {
@@ -79,17 +78,19 @@ impl Cluster {
             }
             ("raft-state", []) => out = self.members.iter().map(describe_role).collect(),
             ("send-snapshot", [from, to]) => {
-                let node = &self.members[place(*from)].node;
+                let node = &self.members[member_index(*from)].node;
                 let body = Body::Snapshot(node.snapshot().ok_or("no snapshot")?.clone());
                 let message = Message { from: node.id(), to: NodeId(*to), term: node.term(), body };
-                out = transcript::message(&message);
+                out = transcript::format_message(&message);
                 self.network.push(Delivery::Peer(message));
             }
             ("transfer-leadership", []) => {
                 let (from, to) = (args.list("from")[0], NodeId(args.list("to")[0]));
-                self.members[place(from)].input(|node| node.transfer_leader(to));
+                self.members[member_index(from)].input(|node| node.transfer_leader(to));
             }
-            (_, [id, ..]) => out = run_at(&mut self.members[place(*id)], verb, &args, input)?,
+            (_, [id, ..]) => {
+                out = run_node_command(&mut self.members[member_index(*id)], verb, &args, input)?
+            }
             _ => return Err(format!("unknown command `{command}`")),
         }
         if let Some(reason) = self.members.iter().find_map(|member| member.node.failure()) {
@@ -131,58 +132,58 @@ impl Cluster {
         if args.value("read-only") == Some("lease-based") {
             options.read_only = ReadOnly::Lease;
         }
-        let mut member = Member::new(Node::start(config, &disk)?.with_options(options)?, disk);
+        let mut member = NodeDriver::new(Node::start(config, &disk)?.with_options(options)?, disk);
         member.is_async = args.is_on("async-storage-writes");
         member.applies_singly = args.value("max-committed-size-per-ready") == Some("1");
         self.members.push(member);
         Ok(())
     }
 
-    fn each(&mut self, ids: &[u64], (heading, work): Work) -> String {
+    fn run_task(&mut self, ids: &[u64], (heading, work): NodeTask) -> String {
         let mut out = String::new();
         for id in ids {
             if ids.len() > 1 {
                 out += &format!("> {id} {heading}\n");
             }
-            out += &work(&mut self.members[place(*id)], &mut self.network);
+            out += &work(&mut self.members[member_index(*id)], &mut self.network);
         }
         out
     }
 
-    /// Delivers or drops what is under way to `id`; answers nothing if there was nothing.
+    /// Delivers or drops the messages in flight to `id`. Returns `None` if there are none.
     fn deliver(&mut self, id: u64, kind: Option<&str>, drop: bool) -> Option<String> {
-        let is_meant = |delivery: &mut Delivery| match delivery {
+        let matches = |delivery: &mut Delivery| match delivery {
             Delivery::Peer(m) => m.to.0 == id && kind.is_none_or(|kind| kind == m.body.name()),
             Delivery::Written(to, _) | Delivery::Applied(to, _) => {
                 to.0 == id && !drop && kind.is_none()
             }
         };
         let mut out: Option<String> = None;
-        for delivery in self.network.extract_if(.., is_meant) {
+        for delivery in self.network.extract_if(.., matches) {
             let out = out.get_or_insert_default();
             match delivery {
                 Delivery::Peer(message) if drop => {
-                    *out += &format!("dropped: {}", transcript::message(&message));
+                    *out += &format!("dropped: {}", transcript::format_message(&message));
                 }
                 Delivery::Peer(message) => {
-                    *out += &transcript::message(&message);
-                    self.members[place(id)].input(|node| node.step(message));
+                    *out += &transcript::format_message(&message);
+                    self.members[member_index(id)].input(|node| node.step(message));
                 }
-                Delivery::Written(_, number) => self.members[place(id)].written(number),
-                Delivery::Applied(_, index) => self.members[place(id)].applied(index),
+                Delivery::Written(_, number) => self.members[member_index(id)].on_persisted(number),
+                Delivery::Applied(_, index) => self.members[member_index(id)].on_applied(index),
             }
         }
         out
     }
 
-    /// Lets the nodes work in rounds until none has anything left to do.
+    /// Runs the nodes in rounds until all are idle.
     fn stabilize(&mut self, ids: &[u64]) -> String {
         let mut out = String::new();
         for _ in 0..1_000 {
             let before = out.len();
             for id in ids {
-                if self.members[place(*id)].has_ready() {
-                    out += &format!("> {id} {}\n{}", READY.0, self.each(&[*id], READY));
+                if self.members[member_index(*id)].has_ready() {
+                    out += &format!("> {id} {}\n{}", READY.0, self.run_task(&[*id], READY));
                 }
             }
             for id in ids {
@@ -190,13 +191,13 @@ impl Cluster {
                     out += &format!("> {id} receiving messages\n{received}");
                 }
             }
-            let appends: fn(&Member) -> usize = |member| member.to_append.len();
+            let appends: fn(&NodeDriver) -> usize = |member| member.to_append.len();
             for (work, count) in [(APPEND, appends), (APPLY, |member| member.to_apply.len())] {
                 for id in ids {
-                    let count = count(&self.members[place(*id)]);
+                    let count = count(&self.members[member_index(*id)]);
                     if count > 0 {
                         out += &format!("> {id} {}\n", work.0);
-                        out.extend((0..count).map(|_| self.each(&[*id], work)));
+                        out.extend((0..count).map(|_| self.run_task(&[*id], work)));
                     }
                 }
             }
@@ -208,9 +209,8 @@ impl Cluster {
     }
 }
 
-/// The commands that concern one node.
-fn run_at(
-    member: &mut Member,
+fn run_node_command(
+    member: &mut NodeDriver,
     verb: &str,
     args: &Args<'_>,
     input: &[&str],
@@ -232,7 +232,10 @@ fn run_at(
             member.input(|node| node.report_unreachable(NodeId(args.numbers()[1])));
         }
         ("propose", [data]) => {
-            out = propose(member, Command { text: format!("EntryNormal {data:?}"), change: None });
+            out = propose(
+                member,
+                TestProposal { text: format!("EntryNormal {data:?}"), change: None },
+            );
         }
         ("propose-conf-change", _) => out = propose(member, conf_change(args, &input.join(" "))?),
         ("compact", [_]) => {
@@ -244,19 +247,21 @@ fn run_at(
         ("status", []) => {
             let learners = member.node.voters().learners();
             let all = member.node.progress().iter();
-            out = all.map(|(id, p)| transcript::progress(*id, p, learners.contains(id))).collect();
+            out = all
+                .map(|(id, p)| transcript::format_progress(*id, p, learners.contains(id)))
+                .collect();
         }
         _ => return Err(format!("unknown command `{verb}`")),
     }
     Ok(out)
 }
 
-fn propose(member: &mut Member, command: Command) -> String {
-    let is_taken = member.input(|node| node.propose(command)).is_ok();
-    if is_taken { "ok" } else { "raft proposal dropped" }.to_owned()
+fn propose(member: &mut NodeDriver, command: TestProposal) -> String {
+    let is_accepted = member.input(|node| node.propose(command)).is_ok();
+    if is_accepted { "ok" } else { "raft proposal dropped" }.to_owned()
 }
 
-fn conf_change(args: &Args<'_>, words: &str) -> Result<Command, String> {
+fn conf_change(args: &Args<'_>, words: &str) -> Result<TestProposal, String> {
     let change = |word: &str| match word.split_at_checked(1).map(|(kind, id)| (kind, id.parse())) {
         Some(("v", Ok(id))) => Ok(Change::AddVoter(NodeId(id))),
         Some(("l", Ok(id))) => Ok(Change::AddLearner(NodeId(id))),
@@ -272,10 +277,10 @@ fn conf_change(args: &Args<'_>, words: &str) -> Result<Command, String> {
     };
     let kind = if args.is_on("v1") { "EntryConfChange" } else { "EntryConfChangeV2" };
     let text = format!("{kind} {words}").trim_end().to_owned();
-    Ok(Command { text, change: Some(ConfChange::new(transition, changes)) })
+    Ok(TestProposal { text, change: Some(ConfChange::new(transition, changes)) })
 }
 
-fn describe_role(Member { node, .. }: &Member) -> String {
+fn describe_role(NodeDriver { node, .. }: &NodeDriver) -> String {
     let voter = if node.voters().contains(node.id()) { "Voter" } else { "Non-Voter" };
     let (role, leader) = (node.role().name(), node.leader().map_or(0, |id| id.0));
     format!("{}: {role} ({voter}) Term:{} Lead:{leader}\n", node.id(), node.term())

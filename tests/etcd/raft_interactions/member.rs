@@ -7,11 +7,11 @@ use std::collections::VecDeque;
 
 use prova::raft::{Body, Entry, Index, Message, Node, NodeId, Role, Storage, Write};
 
-use super::transcript::{self, Command, field};
+use super::transcript::{self, TestProposal, format_field};
 
-pub(super) type Packet = Message<Command, ()>;
+pub(super) type Packet = Message<TestProposal, ()>;
 
-/// What is under way to a node.
+/// A message or completion in flight to a node.
 pub(super) enum Delivery {
     Peer(Packet),
     Written(NodeId, u64),
@@ -21,27 +21,27 @@ pub(super) enum Delivery {
 /// The part of a `Ready` that concerns the disk.
 #[derive(Default)]
 pub(super) struct DiskWork {
-    writes: Vec<Write<Command, ()>>,
+    writes: Vec<Write<TestProposal, ()>>,
     responses: Vec<Packet>,
 }
 
-pub(super) struct Member {
-    pub(super) node: Node<Command, ()>,
-    pub(super) disk: Storage<Command, ()>,
-    /// The election time-out that the next draw gives \[ticks\].
+pub(super) struct NodeDriver {
+    pub(super) node: Node<TestProposal, ()>,
+    pub(super) disk: Storage<TestProposal, ()>,
+    /// The next randomized election timeout, in ticks.
     pub(super) timeout: u32,
     pub(super) is_async: bool,
     pub(super) applies_singly: bool,
     pub(super) to_append: VecDeque<DiskWork>,
-    pub(super) to_apply: VecDeque<Vec<Entry<Command>>>,
-    shown: (Option<NodeId>, Role),
+    pub(super) to_apply: VecDeque<Vec<Entry<TestProposal>>>,
+    last_soft_state: (Option<NodeId>, Role),
     work: DiskWork,
     messages: Vec<Packet>,
-    committed: VecDeque<Entry<Command>>,
+    committed: VecDeque<Entry<TestProposal>>,
 }
 
-impl Member {
-    pub(super) fn new(node: Node<Command, ()>, disk: Storage<Command, ()>) -> Self {
+impl NodeDriver {
+    pub(super) fn new(node: Node<TestProposal, ()>, disk: Storage<TestProposal, ()>) -> Self {
         Self {
             timeout: 2 * node.config().election_tick - 1,
             node,
@@ -50,7 +50,7 @@ impl Member {
             applies_singly: false,
             to_append: VecDeque::new(),
             to_apply: VecDeque::new(),
-            shown: (None, Role::Follower),
+            last_soft_state: (None, Role::Follower),
             work: DiskWork::default(),
             messages: Vec::new(),
             committed: VecDeque::new(),
@@ -58,7 +58,7 @@ impl Member {
     }
 
     /// Gives the node one input and stages its output.
-    pub(super) fn input<T>(&mut self, call: impl FnOnce(&mut Node<Command, ()>) -> T) -> T {
+    pub(super) fn input<T>(&mut self, call: impl FnOnce(&mut Node<TestProposal, ()>) -> T) -> T {
         let result = call(&mut self.node);
         while self.node.has_ready() {
             let ready = self.node.ready();
@@ -79,7 +79,7 @@ impl Member {
     }
 
     pub(super) fn has_ready(&self) -> bool {
-        self.shown != (self.node.leader(), self.node.role())
+        self.last_soft_state != (self.node.leader(), self.node.role())
             || !(self.work.writes.is_empty() && self.work.responses.is_empty())
             || !(self.messages.is_empty() && self.committed.is_empty())
     }
@@ -89,7 +89,7 @@ impl Member {
         let work = std::mem::take(&mut self.work);
         let messages = std::mem::take(&mut self.messages);
         let sent: String =
-            messages.iter().chain(&work.responses).map(transcript::message).collect();
+            messages.iter().chain(&work.responses).map(transcript::format_message).collect();
         network.extend(messages.into_iter().map(Delivery::Peer));
         let commit = self.node.commit();
         let mut committed = self.take_committed(commit);
@@ -99,73 +99,74 @@ impl Member {
             }
             self.to_apply.extend((!committed.is_empty()).then(|| committed.clone()));
         } else {
-            self.change_members(&committed);
+            self.apply_conf_changes(&committed);
             if let Some(number) = self.save(work, network) {
-                self.written(number);
+                self.on_persisted(number);
             }
-            // We hand out entries only once they are on disk; upstream does it in the same `Ready`.
+            // We return committed entries only once they are on disk; upstream returns them in the same
+            // `Ready`.
             if !self.applies_singly {
                 let late = self.take_committed(commit);
-                self.change_members(&late);
+                self.apply_conf_changes(&late);
                 committed.extend(late);
             }
             if let Some(last) = committed.last() {
-                self.applied(last.index);
+                self.on_applied(last.index);
             }
         }
         if !committed.is_empty() {
-            out += &format!("CommittedEntries:\n{}", transcript::entries(&committed));
+            out += &format!("CommittedEntries:\n{}", transcript::format_entries(&committed));
         }
         out + &sent
     }
 
-    /// The role, and what the staged writes put on the disk.
+    /// Formats the role and the contents of the staged writes.
     fn describe_state(&mut self) -> String {
         let writes = &self.work.writes;
         // We sync a snapshot with the log; upstream leaves that to its caller.
         let must_sync = writes.iter().any(|write| write.must_sync && write.snapshot.is_none());
         let mut out = format!("Ready MustSync={must_sync}:\n");
         let now = (self.node.leader(), self.node.role());
-        if std::mem::replace(&mut self.shown, now) != now {
+        if std::mem::replace(&mut self.last_soft_state, now) != now {
             out += &format!("Lead:{} State:{}\n", now.0.map_or(0, |id| id.0), now.1.name());
         }
         if let Some(state) = writes.iter().rev().find_map(|write| write.hard_state) {
-            let vote = field("Vote", state.vote.map_or(0, |id| id.0));
+            let vote = format_field("Vote", state.vote.map_or(0, |id| id.0));
             out += &format!("HardState Term:{}{vote} Commit:{}\n", state.term, state.commit);
         }
-        let mut entries: Vec<&Entry<Command>> = Vec::new();
+        let mut entries: Vec<&Entry<TestProposal>> = Vec::new();
         for entry in writes.iter().flat_map(|write| &write.entries) {
             entries.retain(|earlier| earlier.index < entry.index);
             entries.push(entry);
         }
         if !entries.is_empty() {
-            out += &format!("Entries:\n{}", transcript::entries(entries));
+            out += &format!("Entries:\n{}", transcript::format_entries(entries));
         }
         if let Some(snapshot) = writes.iter().rev().find_map(|write| write.snapshot.as_ref()) {
-            out += &format!("Snapshot {}\n", transcript::snapshot(snapshot));
+            out += &format!("Snapshot {}\n", transcript::format_snapshot(snapshot));
         }
         out
     }
 
-    fn take_committed(&mut self, up_to: Index) -> Vec<Entry<Command>> {
+    fn take_committed(&mut self, up_to: Index) -> Vec<Entry<TestProposal>> {
         let count = self.committed.partition_point(|entry| entry.index <= up_to);
         self.committed.drain(..if self.applies_singly { count.min(1) } else { count }).collect()
     }
 
-    /// Answers the number of the last write.
+    /// Returns the number of the last write.
     fn save(&mut self, work: DiskWork, network: &mut Vec<Delivery>) -> Option<u64> {
         work.writes.iter().for_each(|write| self.disk.save(write));
         network.extend(work.responses.into_iter().map(Delivery::Peer));
         work.writes.last().map(|write| write.number)
     }
 
-    fn change_members(&mut self, entries: &[Entry<Command>]) {
+    fn apply_conf_changes(&mut self, entries: &[Entry<TestProposal>]) {
         for change in entries.iter().filter_map(|entry| entry.data()?.change.as_ref()) {
             self.input(|node| node.apply_conf_change(change)).expect("a change that fits");
         }
     }
 
-    pub(super) fn written(&mut self, number: u64) {
+    pub(super) fn on_persisted(&mut self, number: u64) {
         self.input(|node| node.persisted(number));
         if let Some(index) = self.disk.snapshot().map(|snapshot| snapshot.position.index) {
             self.input(|node| node.applied(index));
@@ -173,7 +174,7 @@ impl Member {
     }
 
     /// Upstream's environment always has a snapshot of everything that is applied.
-    pub(super) fn applied(&mut self, index: Index) {
+    pub(super) fn on_applied(&mut self, index: Index) {
         let snapshot = self.input(|node| {
             node.applied(index);
             node.create_snapshot(index, ()).cloned()
@@ -187,7 +188,7 @@ impl Member {
         let Some(work) = self.to_append.pop_front() else {
             return "no append work to perform\n".to_owned();
         };
-        let out = work.responses.iter().map(transcript::message).collect();
+        let out = work.responses.iter().map(transcript::format_message).collect();
         let number = self.save(work, network);
         network.extend(number.map(|number| Delivery::Written(self.node.id(), number)));
         out
@@ -197,7 +198,7 @@ impl Member {
         let Some(entries) = self.to_apply.pop_front() else {
             return "no apply work to perform\n".to_owned();
         };
-        self.change_members(&entries);
+        self.apply_conf_changes(&entries);
         network.extend(entries.last().map(|last| Delivery::Applied(self.node.id(), last.index)));
         String::new()
     }
@@ -207,7 +208,7 @@ impl Member {
         if self.disk.entries().is_empty() {
             format!("log is empty: first index={}, last index={last}", last + 1)
         } else {
-            transcript::entries(self.disk.entries())
+            transcript::format_entries(self.disk.entries())
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Plays etcd-io/raft's interaction files against our node and compares the transcripts.
+//! Runs etcd-io/raft's interaction files against our node and compares the transcripts.
 //!
 //! The files are not part of this repository; `book/manual/raft.md` says how to run them, and
 //! what is compared. Source: etcd-io/raft:testdata, rafttest (the format and the commands).
@@ -9,42 +9,46 @@ mod transcript;
 
 use std::fs;
 
-use cluster::Cluster;
+use cluster::InteractionEnv;
 
 /// One command of a file, with the output that upstream recorded for it.
-struct Case<'a> {
+struct RecordedCommand<'a> {
     line: usize,
     command: &'a str,
     input: Vec<&'a str>,
     output: Vec<&'a str>,
 }
 
-fn cases(text: &str) -> Vec<Case<'_>> {
+fn parse_cases(text: &str) -> Vec<RecordedCommand<'_>> {
     let mut lines = text.lines().zip(1..);
     let mut cases = Vec::new();
     while let Some((command, line)) = lines.find(|(l, _)| !l.is_empty() && !l.starts_with('#')) {
         let input = lines.by_ref().map(|(l, _)| l).take_while(|l| *l != "----").collect();
         let output = lines.by_ref().map(|(l, _)| l).take_while(|l| !l.is_empty()).collect();
-        cases.push(Case { line, command, input, output });
+        cases.push(RecordedCommand { line, command, input, output });
     }
     cases
 }
 
-/// Answers how many lines agreed, or the first difference.
-fn play(text: &str) -> Result<usize, String> {
-    let mut cluster = Cluster::default();
+/// Returns the number of matching lines, or the first difference.
+fn run_file(text: &str) -> Result<usize, String> {
+    let mut cluster = InteractionEnv::default();
     let mut compared = 0;
-    for Case { line, command, input, output } in cases(text) {
-        let ours = cluster.run(command, &input).map_err(|why| format!("line {line}: {why}"))?;
-        let ours = transcript::comparable(ours.lines());
-        let theirs = transcript::comparable(output.into_iter());
-        if let Some(at) = (0..ours.len().max(theirs.len())).find(|i| ours.get(*i) != theirs.get(*i))
+    for RecordedCommand { line, command, input, output } in parse_cases(text) {
+        let actual =
+            cluster.run(command, &input).map_err(|error| format!("line {line}: {error}"))?;
+        let actual = transcript::comparable_lines(actual.lines());
+        let expected = transcript::comparable_lines(output.into_iter());
+        if let Some(at) =
+            (0..actual.len().max(expected.len())).find(|i| actual.get(*i) != expected.get(*i))
         {
-            let [ours, theirs] =
-                [ours, theirs].map(|all| all.get(at).copied().unwrap_or("nothing"));
-            return Err(format!("line {line}, `{command}`: upstream `{theirs}`, here `{ours}`"));
+            let [actual, expected] =
+                [actual, expected].map(|all| all.get(at).copied().unwrap_or("nothing"));
+            return Err(format!(
+                "line {line}, `{command}`: upstream `{expected}`, here `{actual}`"
+            ));
         }
-        compared += theirs.len();
+        compared += expected.len();
     }
     Ok(compared)
 }
@@ -62,7 +66,7 @@ fn upstream_interaction_files_give_the_same_transcripts() {
     let (mut agreed, mut lines) = (0, 0);
     for path in &files {
         let name = path.file_name().unwrap_or_default().display();
-        match play(&fs::read_to_string(path).expect("a text file")) {
+        match run_file(&fs::read_to_string(path).expect("a text file")) {
             Ok(0) => println!("differs {name}: nothing was compared"),
             Ok(count) => (agreed, lines) = (agreed + 1, lines + count),
             Err(difference) => println!("differs {name}: {difference}"),
@@ -78,10 +82,10 @@ fn the_comparison_ignores_log_lines_and_notices_any_other_difference() {
         campaign 2\n----\nok\n\n\
         process-ready 2\n----\nReady MustSync=true:\nLead:0 State:StateCandidate\n\
         HardState Term:1 Vote:2 Commit:4\nMessages:\n2->1 MsgVote Term:1 Log:1/4\n";
-    assert_eq!(play(file), Ok(4));
+    assert_eq!(run_file(file), Ok(4));
     let changes =
         [("Vote:2", "Vote:1"), ("1/4", "1/3"), ("campaign", "dance"), ("Messages:", "2->1")];
     for (right, wrong) in changes {
-        assert!(play(&file.replace(right, wrong)).is_err(), "{wrong}");
+        assert!(run_file(&file.replace(right, wrong)).is_err(), "{wrong}");
     }
 }

@@ -3,14 +3,14 @@
 use prova::raft::{Body, ConfChange, Data, Entry, Message, NodeId, Position, Progress};
 use prova::raft::{ProgressState, Snapshot};
 
-/// A proposal, with its notation.
+/// A proposal and its text in upstream's format.
 #[derive(Debug, Clone)]
-pub(super) struct Command {
+pub(super) struct TestProposal {
     pub(super) text: String,
     pub(super) change: Option<ConfChange>,
 }
 
-impl Data for Command {
+impl Data for TestProposal {
     fn size(&self) -> u64 {
         self.text.size()
     }
@@ -29,7 +29,7 @@ impl Data for Command {
 }
 
 /// Drops log lines, captions, messages within one node, and headings with nothing below them.
-pub(super) fn comparable<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
+pub(super) fn comparable_lines<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
     let mut kept: Vec<&str> = Vec::new();
     let mut heading = None;
     let mut in_local_entries = false;
@@ -67,19 +67,21 @@ fn is_noise(line: &str) -> bool {
 }
 
 /// ` name:value`, or nothing for zero.
-pub(super) fn field(name: &str, value: u64) -> String {
+pub(super) fn format_field(name: &str, value: u64) -> String {
     if value == 0 { String::new() } else { format!(" {name}:{value}") }
 }
 
-pub(super) fn entries<'a>(entries: impl IntoIterator<Item = &'a Entry<Command>>) -> String {
-    let line = |entry: &Entry<Command>| {
+pub(super) fn format_entries<'a>(
+    entries: impl IntoIterator<Item = &'a Entry<TestProposal>>,
+) -> String {
+    let line = |entry: &Entry<TestProposal>| {
         let text = entry.data().map_or("EntryNormal \"\"", |command| &command.text);
         format!("{}/{} {text}\n", entry.term, entry.index)
     };
     entries.into_iter().map(line).collect()
 }
 
-pub(super) fn snapshot(Snapshot { position, voters, .. }: &Snapshot<()>) -> String {
+pub(super) fn format_snapshot(Snapshot { position, voters, .. }: &Snapshot<()>) -> String {
     let list = |ids: &[NodeId]| ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ");
     format!(
         "Index:{} Term:{} ConfState:Voters:[{}] VotersOutgoing:[{}] Learners:[{}] \
@@ -94,26 +96,28 @@ pub(super) fn snapshot(Snapshot { position, voters, .. }: &Snapshot<()>) -> Stri
     )
 }
 
-pub(super) fn message(Message { from, to, term, body }: &Message<Command, ()>) -> String {
+pub(super) fn format_message(
+    Message { from, to, term, body }: &Message<TestProposal, ()>,
+) -> String {
     let none = Position::default();
-    let carried = |list: &[Entry<Command>]| match list.len() {
+    let format_list = |list: &[Entry<TestProposal>]| match list.len() {
         0 => String::new(),
-        1 => format!(" Entries:[{}]", entries(list).trim_end()),
-        _ => format!(" Entries:[\n{}]", entries(list)),
+        1 => format!(" Entries:[{}]", format_entries(list).trim_end()),
+        _ => format!(" Entries:[\n{}]", format_entries(list)),
     };
     let (log, rest) = match body {
         Body::Append { prev, entries, commit } => {
-            (*prev, field("Commit", *commit) + &carried(entries))
+            (*prev, format_field("Commit", *commit) + &format_list(entries))
         }
         Body::AppendAccepted { index } => (Position { index: *index, term: 0 }, String::new()),
         Body::AppendRejected { rejected, hint } => (
             Position { index: *rejected, term: hint.term },
             format!(" Rejected (Hint: {})", hint.index),
         ),
-        Body::Heartbeat { commit, .. } => (none, field("Commit", *commit)),
+        Body::Heartbeat { commit, .. } => (none, format_field("Commit", *commit)),
         Body::Vote { last, .. } => (*last, String::new()),
         Body::VoteResponse { granted: false, .. } => (none, " Rejected (Hint: 0)".to_owned()),
-        Body::Snapshot(image) => (none, format!("\nSnapshot: {}", snapshot(image))),
+        Body::Snapshot(image) => (none, format!("\nSnapshot: {}", format_snapshot(image))),
         Body::Propose { data } => (none, format!(" Entries:[0/0 {}]", data.text)),
         Body::VoteResponse { granted: true, .. }
         | Body::HeartbeatResponse { .. }
@@ -125,10 +129,10 @@ pub(super) fn message(Message { from, to, term, body }: &Message<Command, ()>) -
     format!("{from}->{to} {} Term:{term} Log:{}/{}{rest}\n", body.name(), log.term, log.index)
 }
 
-pub(super) fn progress(id: NodeId, progress: &Progress, is_learner: bool) -> String {
+pub(super) fn format_progress(id: NodeId, progress: &Progress, is_learner: bool) -> String {
     let pending =
         if let ProgressState::Snapshot { pending } = progress.state { pending } else { 0 };
-    let marks = [
+    let flags = [
         (is_learner, " learner".to_owned()),
         (progress.is_paused(), " paused".to_owned()),
         (pending > 0, format!(" pendingSnap={pending}")),
@@ -136,7 +140,7 @@ pub(super) fn progress(id: NodeId, progress: &Progress, is_learner: bool) -> Str
         (progress.inflight() > 0, format!(" inflight={}", progress.inflight())),
         (progress.is_inflight_full(), "[full]".to_owned()),
     ];
-    let marks: String = marks.into_iter().filter_map(|(is, mark)| is.then_some(mark)).collect();
+    let flags: String = flags.into_iter().filter_map(|(is, mark)| is.then_some(mark)).collect();
     let Progress { state, matched, next, .. } = progress;
-    format!("{id}: {} match={matched} next={next}{marks}\n", state.name())
+    format!("{id}: {} match={matched} next={next}{flags}\n", state.name())
 }

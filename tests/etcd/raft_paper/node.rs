@@ -1,4 +1,4 @@
-//! One node and words to speak with it.
+//! Helpers for driving a single Raft node.
 
 use prova::raft::{
     Body, Config, Entries, Entry, HardState, Index, Message, Node, NodeId, Payload, Position, Role,
@@ -8,13 +8,13 @@ use prova::raft::{
 pub(crate) type Raft = Node<u64, ()>;
 pub(crate) type Packet = Message<u64, ()>;
 
-/// The paper's own node: no pre-vote, no vote lease.
+/// Raft as in the paper: no pre-vote and no vote lease.
 pub(crate) fn config(id: u64) -> Config {
     Config { pre_vote: false, check_quorum: false, ..Config::new(NodeId(id)) }
 }
 
-/// A member of a group whose log has entries of these terms, and which is in `term`.
-pub(crate) fn member(
+/// Creates a node in `term` whose log entries have the given `terms`.
+pub(crate) fn node_with_log(
     (id, count): (u64, u64),
     term: Term,
     terms: &[Term],
@@ -26,19 +26,19 @@ pub(crate) fn member(
     (Node::start(config(id), &disk).expect("a good disk"), disk)
 }
 
-pub(crate) fn fresh(id: u64, count: u64) -> Raft {
-    member((id, count), 0, &[]).0
+pub(crate) fn new_node(id: u64, count: u64) -> Raft {
+    node_with_log((id, count), 0, &[]).0
 }
 
 pub(crate) fn entry(index: Index, term: Term) -> Entry<u64> {
     Entry { term, index, payload: Payload::Normal(index) }
 }
 
-pub(crate) fn at(index: Index, term: Term) -> Position {
+pub(crate) fn position(index: Index, term: Term) -> Position {
     Position { index, term }
 }
 
-pub(crate) fn from(sender: u64, term: Term, body: Body<u64, ()>) -> Packet {
+pub(crate) fn message_from(sender: u64, term: Term, body: Body<u64, ()>) -> Packet {
     Message { from: NodeId(sender), to: NodeId(1), term, body }
 }
 
@@ -56,39 +56,38 @@ pub(crate) fn vote(granted: bool) -> Body<u64, ()> {
     Body::VoteResponse { kind: VoteKind::Vote, granted }
 }
 
-/// Everything the node says, with a disk that is as fast as thought.
-pub(crate) fn say(node: &mut Raft) -> Vec<Packet> {
-    let mut said = Vec::new();
+/// Returns all outgoing messages, persisting writes immediately.
+pub(crate) fn drain_messages(node: &mut Raft) -> Vec<Packet> {
+    let mut messages = Vec::new();
     while node.has_ready() {
         let ready = node.ready();
-        said.extend(ready.messages);
+        messages.extend(ready.messages);
         if ready.write.is_some() {
             node.persisted(ready.number);
         }
         if let Some(last) = ready.committed.last() {
             node.applied(last.index);
         }
-        said.extend(ready.messages_after_write);
+        messages.extend(ready.messages_after_write);
     }
-    said
+    messages
 }
 
-/// What the node answers to one message.
-pub(crate) fn ask(node: &mut Raft, message: Packet) -> Vec<Body<u64, ()>> {
+pub(crate) fn responses_to(node: &mut Raft, message: Packet) -> Vec<Body<u64, ()>> {
     node.step(message);
-    say(node).into_iter().map(|message| message.body).collect()
+    drain_messages(node).into_iter().map(|message| message.body).collect()
 }
 
-/// Lets node 1 become leader with the votes of as many others as it needs.
+/// Makes node 1 the leader.
 pub(crate) fn elect(node: &mut Raft) {
     node.campaign();
-    say(node);
+    drain_messages(node);
     for voter in node.voters().ids().to_vec() {
         if voter != node.id() {
-            node.step(from(voter.0, node.term(), vote(true)));
+            node.step(message_from(voter.0, node.term(), vote(true)));
         }
     }
-    say(node);
+    drain_messages(node);
     assert_eq!(node.role(), Role::Leader);
 }
 

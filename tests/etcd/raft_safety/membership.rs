@@ -1,21 +1,21 @@
-//! Membership changes in the test cluster: the commands, their place in scripts, and their rules.
+//! Membership change commands for the test cluster, and their tests.
 
 use prova::raft::{Change, ConfChange, ProposalDropped, Transition};
 
 use super::*;
 
-/// What an entry of the test cluster says.
+/// The payload of a log entry in the test cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Command {
+pub(super) enum TestCommand {
     Put(u64),
     Members(Transition, [Option<Change>; 3]),
 }
 
-const LEAVE: Command = Command::Members(Transition::Auto, [None; 3]);
+const LEAVE: TestCommand = TestCommand::Members(Transition::Auto, [None; 3]);
 
-impl Command {
+impl TestCommand {
     pub(super) fn members(transition: Transition, changes: &[Change]) -> Self {
-        Self::Members(transition, [0, 1, 2].map(|place| changes.get(place).copied()))
+        Self::Members(transition, [0, 1, 2].map(|index| changes.get(index).copied()))
     }
 
     pub(super) fn add(id: u64) -> Self {
@@ -32,7 +32,7 @@ impl Command {
     }
 }
 
-impl Data for Command {
+impl Data for TestCommand {
     fn size(&self) -> u64 {
         8
     }
@@ -50,120 +50,122 @@ impl Data for Command {
     }
 }
 
-impl World {
+impl RaftCluster {
     /// One step of a script in which half of the proposals change the members.
-    pub(super) fn act_or_change(&mut self, step: [u8; 3]) {
-        let [verb, who, what] = step;
+    pub(super) fn run_step_with_conf_changes(&mut self, step: [u8; 3]) {
+        let [verb, target, arg] = step;
         if !(11..=15).contains(&(verb % 32)) || verb < 128 {
-            return self.act(step);
+            return self.run_step(step);
         }
         let change = |bits: u8| {
             let id = NodeId(u64::from(bits % 5) + 1);
             [Change::AddVoter, Change::AddVoter, Change::AddLearner, Change::Remove]
                 [usize::from(bits / 5 % 4)](id)
         };
-        let changes = [what, who, (what / 3) ^ who].map(change);
+        let changes = [arg, target, (arg / 3) ^ target].map(change);
         let command = match verb % 32 {
-            11 | 12 => Command::members(Transition::Auto, &changes[..1]),
-            13 => Command::members(Transition::Auto, &changes),
-            14 if verb < 192 => Command::members(Transition::Implicit, &changes[..1]),
-            14 => Command::members(Transition::Explicit, &changes[..2]),
+            11 | 12 => TestCommand::members(Transition::Auto, &changes[..1]),
+            13 => TestCommand::members(Transition::Auto, &changes),
+            14 if verb < 192 => TestCommand::members(Transition::Implicit, &changes[..1]),
+            14 => TestCommand::members(Transition::Explicit, &changes[..2]),
             _ => LEAVE,
         };
-        for at in 0..self.members.len() {
-            if self.members[at].role == Role::Leader {
-                self.submit(at, command);
+        for index in 0..self.members.len() {
+            if self.members[index].role == Role::Leader {
+                self.submit(index, command);
             }
         }
     }
 
-    /// Tells whether some voter's log is good enough for a quorum of the voters that it knows.
+    /// Whether some voter's log is up to date enough to win a quorum in its own configuration.
     ///
-    /// A leader that removes itself may step down before the others learn that the change is
-    /// committed. If they need its vote and its log is longer, nobody can be elected; upstream too.
+    /// A leader that removes itself may step down before the others learn that the change is committed. If
+    /// they need its vote and its log is longer, no member can be elected. Upstream has the same limitation.
     pub(super) fn has_electable_member(&self) -> bool {
-        let end = |at: usize| (self.node(at).last().term, self.node(at).last().index);
-        (0..self.members.len()).any(|at| {
-            let voters = self.node(at).voters();
-            voters.contains(self.node(at).id()) && voters.is_quorum(|id| end(place(id)) <= end(at))
+        let end = |index: usize| (self.node(index).last().term, self.node(index).last().index);
+        (0..self.members.len()).any(|index| {
+            let voters = self.node(index).voters();
+            voters.contains(self.node(index).id())
+                && voters.is_quorum(|id| end(member_index(id)) <= end(index))
         })
     }
 
     /// Without pre-vote and check-quorum; member 1 leads, and its first entry is applied.
-    pub(super) fn led(size: (u64, u64), options: Options) -> Self {
-        let mut world = Self::with_options(size, random_scripts::tight((false, false)), options);
-        world.with(0, Node::campaign);
-        world.flow(8);
-        world
+    pub(super) fn with_leader(size: (u64, u64), options: Options) -> Self {
+        let mut cluster =
+            Self::with_options(size, random_scripts::small_limits_config((false, false)), options);
+        cluster.with_node(0, Node::campaign);
+        cluster.run_rounds(8);
+        cluster
     }
 
-    /// Lets only the members with these numbers talk; all other messages are lost.
-    pub(super) fn among(&mut self, ids: &[u8], rounds: usize) {
-        self.flow_among(ids.iter().map(|id| 1 << (id - 1)).sum(), 0, rounds);
+    /// Delivers messages only between the members in `ids` and drops all others.
+    pub(super) fn run_among(&mut self, ids: &[u8], rounds: usize) {
+        self.run_rounds_masked(ids.iter().map(|id| 1 << (id - 1)).sum(), 0, rounds);
     }
 }
 
-fn replace_two(transition: Transition) -> Command {
+fn add_two_remove_one(transition: Transition) -> TestCommand {
     let changes =
         [Change::AddVoter(NodeId(4)), Change::AddVoter(NodeId(5)), Change::Remove(NodeId(3))];
-    Command::members(transition, &changes)
+    TestCommand::members(transition, &changes)
 }
 
 #[test]
 fn a_leader_leaves_an_automatic_joint_configuration_by_itself() {
-    let mut world = World::led((3, 5), Options::default());
-    world.submit(0, replace_two(Transition::Auto));
-    world.flow(16);
-    for at in [0, 1, 3, 4] {
-        assert_eq!(*world.node(at).voters(), VoterSet::new([1, 2, 4, 5].map(NodeId)));
+    let mut cluster = RaftCluster::with_leader((3, 5), Options::default());
+    cluster.submit(0, add_two_remove_one(Transition::Auto));
+    cluster.run_rounds(16);
+    for index in [0, 1, 3, 4] {
+        assert_eq!(*cluster.node(index).voters(), VoterSet::new([1, 2, 4, 5].map(NodeId)));
     }
 }
 
 #[test]
-fn a_joint_configuration_commits_reads_and_elects_only_with_both_halves() {
+fn joint_configuration_needs_both_majorities_to_commit_read_and_elect() {
     for half in [&[1, 4, 5][..], &[1, 3]] {
-        let mut world = World::led((3, 5), Options::default());
-        world.submit(0, replace_two(Transition::Explicit));
-        world.flow(16);
-        assert_eq!(world.node(4).voters().outgoing(), [1, 2, 3].map(NodeId));
-        let commit = world.node(0).commit();
-        world.propose(0);
-        world.read(0);
-        world.among(half, 6);
-        assert_eq!((world.node(0).commit(), world.ghost.answered), (commit, 0));
-        world.crash(0, 0);
-        world.restart(0);
-        world.with(0, Node::campaign);
-        world.among(half, 6);
-        assert_eq!(world.node(0).role(), Role::Candidate);
-        world.with(0, Node::campaign);
-        world.among(&[1, 3, 4, 5], 10);
-        world.read(0);
-        world.among(&[1, 3, 4, 5], 2);
-        assert_eq!((world.node(0).commit(), world.ghost.answered), (commit + 2, 1));
+        let mut cluster = RaftCluster::with_leader((3, 5), Options::default());
+        cluster.submit(0, add_two_remove_one(Transition::Explicit));
+        cluster.run_rounds(16);
+        assert_eq!(cluster.node(4).voters().outgoing(), [1, 2, 3].map(NodeId));
+        let commit = cluster.node(0).commit();
+        cluster.propose(0);
+        cluster.read(0);
+        cluster.run_among(half, 6);
+        assert_eq!((cluster.node(0).commit(), cluster.checker.answered), (commit, 0));
+        cluster.crash(0, 0);
+        cluster.restart(0);
+        cluster.with_node(0, Node::campaign);
+        cluster.run_among(half, 6);
+        assert_eq!(cluster.node(0).role(), Role::Candidate);
+        cluster.with_node(0, Node::campaign);
+        cluster.run_among(&[1, 3, 4, 5], 10);
+        cluster.read(0);
+        cluster.run_among(&[1, 3, 4, 5], 2);
+        assert_eq!((cluster.node(0).commit(), cluster.checker.answered), (commit + 2, 1));
     }
 }
 
 #[test]
-fn a_leader_that_hears_only_one_half_steps_down() {
-    let mut world = World::with_options((3, 5), Config::new(NodeId(1)), Options::default());
-    world.with(0, Node::campaign);
-    world.flow(10);
-    world.submit(0, replace_two(Transition::Explicit));
-    world.flow(16);
+fn leader_steps_down_without_both_joint_majorities() {
+    let mut cluster = RaftCluster::with_options((3, 5), Config::new(NodeId(1)), Options::default());
+    cluster.with_node(0, Node::campaign);
+    cluster.run_rounds(10);
+    cluster.submit(0, add_two_remove_one(Transition::Explicit));
+    cluster.run_rounds(16);
     for _ in 0..20 {
-        world.tick(0, 1, 0);
-        world.among(&[1, 4, 5], 2);
+        cluster.tick(0, 1, 0);
+        cluster.run_among(&[1, 4, 5], 2);
     }
-    assert_eq!(world.node(0).role(), Role::Follower);
+    assert_eq!(cluster.node(0).role(), Role::Follower);
 }
 
 #[test]
 fn a_member_with_an_unapplied_change_does_not_campaign() {
-    let mut world = World::led((3, 4), Options::default());
-    world.submit(0, Command::add(4));
-    world.flow(10);
-    let mut node = Node::start(Config::new(NodeId(2)), &world.members[1].disk).expect("a disk");
+    let mut cluster = RaftCluster::with_leader((3, 4), Options::default());
+    cluster.submit(0, TestCommand::add(4));
+    cluster.run_rounds(10);
+    let mut node = Node::start(Config::new(NodeId(2)), &cluster.members[1].disk).expect("a disk");
     node.campaign();
     assert_eq!(node.role(), Role::Follower);
     node.ready();
@@ -173,47 +175,47 @@ fn a_member_with_an_unapplied_change_does_not_campaign() {
 }
 
 #[test]
-fn a_new_leader_takes_no_change_before_it_has_applied_the_log_that_it_inherited() {
-    let mut world = World::led((3, 4), Options::default());
-    world.propose(0);
-    world.flow(1);
-    world.with(1, Node::campaign);
-    world.among(&[2, 3], 3);
-    assert_eq!(world.node(1).pending_conf_index(), Some(2));
-    world.submit(1, Command::add(4));
-    assert_eq!(world.node(1).entry(4).map(|entry| &entry.payload), Some(&Payload::Empty));
+fn new_leader_rejects_conf_changes_until_its_log_is_applied() {
+    let mut cluster = RaftCluster::with_leader((3, 4), Options::default());
+    cluster.propose(0);
+    cluster.run_rounds(1);
+    cluster.with_node(1, Node::campaign);
+    cluster.run_among(&[2, 3], 3);
+    assert_eq!(cluster.node(1).pending_conf_index(), Some(2));
+    cluster.submit(1, TestCommand::add(4));
+    assert_eq!(cluster.node(1).entry(4).map(|entry| &entry.payload), Some(&Payload::Empty));
 }
 
 #[test]
-fn a_removed_leader_steps_down_or_drops_proposals_as_its_options_say() {
+fn removed_leader_drops_proposals_and_steps_down_if_configured() {
     for (steps_down, role) in [(true, Role::Follower), (false, Role::Leader)] {
         let mut options = Options::default();
         options.step_down_on_removal = steps_down;
-        let mut world = World::led((3, 3), options);
-        world.submit(0, Command::members(Transition::Auto, &[Change::Remove(NodeId(1))]));
-        world.flow(6);
-        let mut node = world.node(0).clone();
+        let mut cluster = RaftCluster::with_leader((3, 3), options);
+        cluster.submit(0, TestCommand::members(Transition::Auto, &[Change::Remove(NodeId(1))]));
+        cluster.run_rounds(6);
+        let mut node = cluster.node(0).clone();
         assert_eq!(node.role(), role);
-        assert_eq!(node.propose(Command::Put(1)), Err(ProposalDropped::NoLeader));
+        assert_eq!(node.propose(TestCommand::Put(1)), Err(ProposalDropped::NoLeader));
     }
 }
 
 #[test]
 fn leadership_is_not_transferred_to_a_learner() {
-    let mut world = World::led((3, 4), Options::default());
-    world.submit(0, Command::members(Transition::Auto, &[Change::AddLearner(NodeId(4))]));
-    world.flow(12);
-    world.with(0, |node| node.transfer_leader(NodeId(4)));
-    assert_eq!((world.node(0).progress().len(), world.node(0).transferee()), (4, None));
+    let mut cluster = RaftCluster::with_leader((3, 4), Options::default());
+    cluster.submit(0, TestCommand::members(Transition::Auto, &[Change::AddLearner(NodeId(4))]));
+    cluster.run_rounds(12);
+    cluster.with_node(0, |node| node.transfer_leader(NodeId(4)));
+    assert_eq!((cluster.node(0).progress().len(), cluster.node(0).transferee()), (4, None));
 }
 
 #[test]
-fn a_follower_passes_a_read_on_and_the_answer_goes_to_the_member_that_asked() {
-    let mut world = World::led((3, 3), Options::default());
-    world.read(2);
-    world.network[0].to = NodeId(2);
-    world.flow(4);
-    let answer = world.network.last().expect("an answer");
+fn forwarded_read_is_answered_to_the_original_requester() {
+    let mut cluster = RaftCluster::with_leader((3, 3), Options::default());
+    cluster.read(2);
+    cluster.network[0].to = NodeId(2);
+    cluster.run_rounds(4);
+    let answer = cluster.network.last().expect("an answer");
     assert_eq!((answer.to, answer.body.name()), (NodeId(3), "MsgReadIndexResp"));
 }
 
@@ -222,21 +224,24 @@ fn election_timeouts_cover_exactly_the_range_of_the_options() {
     for (max, expect) in [(None, 19), (Some(10), 10), (Some(45), 45)] {
         let mut options = Options::default();
         options.max_election_tick = max;
-        let mut world = World::with_options((3, 3), Config::new(NodeId(1)), options);
-        world.with(0, |node| node.tick(|_| 0));
-        world.with(1, |node| node.tick(|choices| choices - 1));
-        assert_eq!([0, 1].map(|at| world.node(at).election_timeout()), [Some(10), Some(expect)]);
+        let mut cluster = RaftCluster::with_options((3, 3), Config::new(NodeId(1)), options);
+        cluster.with_node(0, |node| node.tick(|_| 0));
+        cluster.with_node(1, |node| node.tick(|choices| choices - 1));
+        assert_eq!(
+            [0, 1].map(|index| cluster.node(index).election_timeout()),
+            [Some(10), Some(expect)]
+        );
         options.max_election_tick = Some(9);
-        assert!(options.validate(&world.config).is_err());
+        assert!(options.validate(&cluster.config).is_err());
     }
 }
 
 #[test]
-fn the_late_answer_of_a_removed_member_deposes_no_leader() {
-    let mut world = World::led((3, 3), Options::default());
-    world.submit(0, Command::members(Transition::Auto, &[Change::Remove(NodeId(3))]));
-    world.flow(6);
+fn late_response_from_a_removed_member_does_not_depose_the_leader() {
+    let mut cluster = RaftCluster::with_leader((3, 3), Options::default());
+    cluster.submit(0, TestCommand::members(Transition::Auto, &[Change::Remove(NodeId(3))]));
+    cluster.run_rounds(6);
     let body = Body::AppendAccepted { index: 0 };
-    world.deliver(Message { from: NodeId(3), to: NodeId(1), term: 9, body });
-    assert_eq!(world.node(0).role(), Role::Leader);
+    cluster.deliver(Message { from: NodeId(3), to: NodeId(1), term: 9, body });
+    assert_eq!(cluster.node(0).role(), Role::Leader);
 }

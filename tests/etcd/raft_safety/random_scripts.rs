@@ -3,29 +3,29 @@
 use super::*;
 
 /// Small messages and windows, so that short scripts reach the limits.
-pub(super) fn tight((pre_vote, check_quorum): (bool, bool)) -> Config {
+pub(super) fn small_limits_config((pre_vote, check_quorum): (bool, bool)) -> Config {
     Config {
         pre_vote,
         check_quorum,
         max_inflight_msgs: 3,
-        max_size_per_msg: 2 * Command::Put(0).size(),
+        max_size_per_msg: 2 * TestCommand::Put(0).size(),
         ..Config::new(NodeId(1))
     }
 }
 
 fn run(count: u64, switches: (bool, bool), script: &[[u8; 3]]) {
-    let mut world = World::new(count, tight(switches));
+    let mut cluster = RaftCluster::new(count, small_limits_config(switches));
     for step in script {
-        world.act(*step);
+        cluster.run_step(*step);
     }
-    world.heal();
+    cluster.heal();
 }
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 3_000, ..ProptestConfig::default() })]
 
     #[test]
-    fn three_members_stay_safe_and_come_back(
+    fn three_members_stay_safe_and_recover(
         switches in any::<(bool, bool)>(),
         script in proptest::collection::vec(any::<[u8; 3]>(), 0..700),
     ) {
@@ -33,14 +33,14 @@ proptest! {
     }
 
     #[test]
-    fn a_lone_member_stays_safe_and_comes_back(
+    fn single_member_stays_safe_and_recovers(
         script in proptest::collection::vec(any::<[u8; 3]>(), 0..200),
     ) {
         run(1, (true, true), &script);
     }
 
     #[test]
-    fn five_members_stay_safe_and_come_back(
+    fn five_members_stay_safe_and_recover(
         switches in any::<(bool, bool)>(),
         script in proptest::collection::vec(any::<[u8; 3]>(), 0..900),
     ) {
@@ -48,64 +48,64 @@ proptest! {
     }
 
     #[test]
-    fn changing_members_stay_safe_and_come_back(
+    fn cluster_with_membership_changes_stays_safe_and_recovers(
         voters in 1..=5_u64,
         switches in any::<(bool, bool)>(),
         script in proptest::collection::vec(any::<[u8; 3]>(), 0..700),
     ) {
-        let mut world = World::with_options((voters, 5), tight(switches), Options::default());
+        let mut cluster = RaftCluster::with_options((voters, 5), small_limits_config(switches), Options::default());
         for step in script {
-            world.act_or_change(step);
+            cluster.run_step_with_conf_changes(step);
         }
-        world.heal();
+        cluster.heal();
     }
 }
 
 #[test]
-fn votes_asked_for_before_a_crash_do_not_count_for_a_shorter_log() {
-    // A candidate with an entry still on its way to the disk asks for votes, crashes, and stands
-    // again in the same term without that entry; then the old answers arrive.
+fn votes_requested_before_a_crash_do_not_count_for_a_shorter_log() {
+    // A candidate with an unpersisted entry requests votes, crashes, and campaigns again in the same term
+    // without that entry. Then the old responses arrive.
     let script = [[2, 20, 55], [162, 31, 13], [114, 4, 37], [83, 0, 0], [98, 4, 0]];
     run(3, (false, false), &script);
 }
 
 #[test]
-fn a_lone_member_answers_no_read_before_it_knows_its_commit_index() {
-    // It commits entries, crashes before the commit index is on its disk, and leads again.
-    let mut world = World::new(1, Config::new(NodeId(1)));
-    world.tick(0, 10, 0);
-    world.flow(1);
-    world.propose(0);
-    world.persist(0);
-    world.crash(0, 0);
-    world.restart(0);
-    world.tick(0, 10, 0);
-    world.persist(0);
-    assert_eq!(world.members[0].role, Role::Leader);
-    assert!(world.ghost.committed.contains_key(&(world.members[0].commit + 1)));
-    world.read(0);
-    world.heal();
+fn single_member_delays_reads_until_its_commit_index_is_known() {
+    // The member commits entries, crashes before persisting the commit index, and is elected again.
+    let mut cluster = RaftCluster::new(1, Config::new(NodeId(1)));
+    cluster.tick(0, 10, 0);
+    cluster.run_rounds(1);
+    cluster.propose(0);
+    cluster.persist(0);
+    cluster.crash(0, 0);
+    cluster.restart(0);
+    cluster.tick(0, 10, 0);
+    cluster.persist(0);
+    assert_eq!(cluster.members[0].role, Role::Leader);
+    assert!(cluster.checker.committed.contains_key(&(cluster.members[0].commit + 1)));
+    cluster.read(0);
+    cluster.heal();
 }
 
 #[test]
-fn the_ghost_is_not_asleep() {
-    // The scripts are worth something only if they lead to elections, commits and snapshots.
-    let mut world = World::new(3, Config::new(NodeId(1)));
-    world.tick(0, 20, 0);
-    world.flow(6);
-    world.propose(0);
-    world.flow(6);
-    assert_eq!(world.ghost.leaders.len(), 1);
-    assert_eq!(world.ghost.committed.len(), 2);
-    world.crash(2, 0);
-    world.propose(0);
-    world.flow(6);
-    world.compact(0, 0);
-    world.restart(2);
-    world.tick(0, 1, 0);
-    world.flow(8);
-    assert_eq!(world.members[2].image, world.members[0].image);
-    assert!(matches!(world.members[0].node.as_ref().map(|node| node.entries().count()), Some(0)));
+fn harness_exercises_elections_commits_and_snapshots() {
+    // The scripts are only useful if they cause elections, commits and snapshots.
+    let mut cluster = RaftCluster::new(3, Config::new(NodeId(1)));
+    cluster.tick(0, 20, 0);
+    cluster.run_rounds(6);
+    cluster.propose(0);
+    cluster.run_rounds(6);
+    assert_eq!(cluster.checker.leaders.len(), 1);
+    assert_eq!(cluster.checker.committed.len(), 2);
+    cluster.crash(2, 0);
+    cluster.propose(0);
+    cluster.run_rounds(6);
+    cluster.compact(0, 0);
+    cluster.restart(2);
+    cluster.tick(0, 1, 0);
+    cluster.run_rounds(8);
+    assert_eq!(cluster.members[2].state, cluster.members[0].state);
+    assert!(matches!(cluster.members[0].node.as_ref().map(|node| node.entries().count()), Some(0)));
     let empty: Payload<u64> = Payload::Empty;
     assert_ne!(empty, Payload::Normal(0));
 }

@@ -1,4 +1,4 @@
-//! Laws of etcd's store, held against a model that keeps a whole map per revision.
+//! Property tests that compare etcd's store with a model that keeps a full map per revision.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,13 +17,13 @@ use prova::wire::etcd::{
 
 mod model;
 
-use model::{Model, Pairs};
+use model::{Pairs, StoreModel};
 
 /// One step of a random history.
 #[derive(Debug, Clone)]
-enum Step {
+enum HistoryStep {
     Change(Mutation),
-    /// Compact so many revisions below the newest.
+    /// Compacts at this many revisions below the latest.
     Compact(Revision),
 }
 
@@ -36,7 +36,7 @@ fn key() -> impl Strategy<Value = &'static str> {
 fn interval() -> impl Strategy<Value = KeyRange> {
     prop_oneof![
         4 => key().prop_map(KeyRange::single),
-        2 => (key(), key()).prop_map(|(one, two)| KeyRange::until(one, two)),
+        2 => (key(), key()).prop_map(|(first, second)| KeyRange::until(first, second)),
         2 => prop::sample::select(vec!["", "k", "k/", "a", "y"]).prop_map(KeyRange::prefix),
         1 => key().prop_map(KeyRange::from_key),
     ]
@@ -83,16 +83,16 @@ fn transaction() -> impl Strategy<Value = TxnRequest> {
         })
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn step() -> impl Strategy<Value = HistoryStep> {
     prop_oneof![
-        6 => put().prop_map(|put| Step::Change(Mutation::Put(Arc::new(put)))),
+        6 => put().prop_map(|put| HistoryStep::Change(Mutation::Put(Arc::new(put)))),
         3 => interval().prop_map(|range| {
-            Step::Change(Mutation::DeleteRange(Arc::new(DeleteRangeRequest::new(range))))
+            HistoryStep::Change(Mutation::DeleteRange(Arc::new(DeleteRangeRequest::new(range))))
         }),
-        3 => transaction().prop_map(|txn| Step::Change(Mutation::Txn(Arc::new(txn)))),
-        1 => (1..4_i64).prop_map(|id| Step::Change(Mutation::LeaseGrant { id, ttl: 10 })),
-        1 => (1..4_i64).prop_map(|id| Step::Change(Mutation::LeaseRevoke(id))),
-        1 => (-1..6_i64).prop_map(Step::Compact),
+        3 => transaction().prop_map(|txn| HistoryStep::Change(Mutation::Txn(Arc::new(txn)))),
+        1 => (1..4_i64).prop_map(|id| HistoryStep::Change(Mutation::LeaseGrant { id, ttl: 10 })),
+        1 => (1..4_i64).prop_map(|id| HistoryStep::Change(Mutation::LeaseRevoke(id))),
+        1 => (-1..6_i64).prop_map(HistoryStep::Compact),
     ]
 }
 
@@ -127,21 +127,27 @@ fn read() -> impl Strategy<Value = RangeRequest> {
     )
 }
 
-fn mutation(step: &Step, now: Revision) -> Mutation {
+fn mutation(step: &HistoryStep, now: Revision) -> Mutation {
     match step {
-        Step::Change(mutation) => mutation.clone(),
-        Step::Compact(back) => {
+        HistoryStep::Change(mutation) => mutation.clone(),
+        HistoryStep::Compact(back) => {
             Mutation::Compact(CompactRequest { revision: now - back, physical: true })
         }
     }
 }
 
-/// Runs a history on both, checking what each step says and does. Watches everything meanwhile.
-fn play(steps: &[Step]) -> Result<(MvccStore, Model, Vec<Event>), TestCaseError> {
+/// Runs a history on the store and the model, compares each step, and collects all watch events.
+fn run_history(
+    steps: &[HistoryStep],
+) -> Result<(MvccStore, StoreModel, Vec<Event>), TestCaseError> {
     let mut store = MvccStore::new(StoreConfig::default());
-    let mut model = Model::new();
-    let mut hub = WatchHub::default();
-    hub.create(&store, 0_u8, WatchCreate { prev_kv: true, ..WatchCreate::new(KeyRange::all()) });
+    let mut model = StoreModel::new();
+    let mut watches = WatchHub::default();
+    watches.create(
+        &store,
+        0_u8,
+        WatchCreate { prev_kv: true, ..WatchCreate::new(KeyRange::all()) },
+    );
     let mut live = Vec::new();
     for step in steps {
         let mutation = mutation(step, model.revision());
@@ -152,7 +158,7 @@ fn play(steps: &[Step]) -> Result<(MvccStore, Model, Vec<Event>), TestCaseError>
         prop_assert_eq!(store.revision(), model.revision(), "{:?}", mutation);
         prop_assert_eq!(applied.events().is_empty(), model.revision() == before);
         if !applied.events().is_empty() {
-            for (_, response) in hub.notify(store.revision(), applied.events()) {
+            for (_, response) in watches.notify(store.revision(), applied.events()) {
                 live.extend(response.events.iter().cloned());
             }
         }
@@ -179,14 +185,14 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(400))]
 
     #[test]
-    fn every_readable_revision_reads_as_the_model_says(
+    fn reads_match_the_model_at_every_uncompacted_revision(
         steps in vec(step(), 0..40), reads in vec(read(), 1..20),
     ) {
-        let (store, model, _) = play(&steps)?;
+        let (store, model, _) = run_history(&steps)?;
         for revision in model.compacted.max(1)..=model.revision() {
             let all = RangeRequest { revision, ..RangeRequest::new(KeyRange::all()) };
             let got: Vec<_> = store.range(&all)?.kvs.iter().map(|kv| KeyValue::clone(kv)).collect();
-            prop_assert_eq!(got, model.at(revision).values().cloned().collect::<Vec<_>>());
+            prop_assert_eq!(got, model.state_at(revision).values().cloned().collect::<Vec<_>>());
         }
         for read in &reads {
             let got = store.range(read).ok().map(|response| {
@@ -201,27 +207,27 @@ proptest! {
     fn a_watch_from_any_readable_revision_replays_exactly_the_differences(
         steps in vec(step(), 0..40), range in interval(),
     ) {
-        let (store, model, live) = play(&steps)?;
-        let mut hub = WatchHub::default();
+        let (store, model, live) = run_history(&steps)?;
+        let mut watches = WatchHub::default();
         for start in model.compacted.max(2)..=model.revision() {
-            let wish = WatchCreate { start_revision: start, prev_kv: true, ..WatchCreate::new(range.clone()) };
-            let out = hub.create(&store, 0_u8, wish);
+            let request = WatchCreate { start_revision: start, prev_kv: true, ..WatchCreate::new(range.clone()) };
+            let out = watches.create(&store, 0_u8, request);
             let events: Vec<Event> = out.iter().flat_map(|(_, r)| r.events.clone()).collect();
-            let inside = |kv: &KeyValue| range.contains(&kv.key);
-            let mut before = model.at(start - 1).clone();
-            before.retain(|_, kv| inside(kv));
+            let in_range = |kv: &KeyValue| range.contains(&kv.key);
+            let mut before = model.state_at(start - 1).clone();
+            before.retain(|_, kv| in_range(kv));
             for (revision, pairs) in replay(before, &events) {
-                let mut wanted = model.at(revision).clone();
-                wanted.retain(|_, kv| inside(kv));
-                prop_assert_eq!(pairs, wanted, "from {} at {}", start, revision);
+                let mut model_pairs = model.state_at(revision).clone();
+                model_pairs.retain(|_, kv| in_range(kv));
+                prop_assert_eq!(pairs, model_pairs, "from {} at {}", start, revision);
             }
-            // Nobody who watched all along saw anything else, or in another order.
+            // A watch that was open from the start received the same events in the same order.
             let expected: Vec<Event> = live
                 .iter()
-                .filter(|event| event.kv.mod_revision >= start && inside(&event.kv))
+                .filter(|event| event.kv.mod_revision >= start && in_range(&event.kv))
                 .map(|event| {
-                    let known = event.kv.mod_revision > model.compacted;
-                    Event { prev_kv: event.prev_kv.clone().filter(|_| known), ..event.clone() }
+                    let has_prev_kv = event.kv.mod_revision > model.compacted;
+                    Event { prev_kv: event.prev_kv.clone().filter(|_| has_prev_kv), ..event.clone() }
                 })
                 .collect();
             prop_assert_eq!(events, expected);
@@ -229,24 +235,24 @@ proptest! {
     }
 
     #[test]
-    fn a_watch_from_below_the_floor_is_told_the_floor_and_ends(steps in vec(step(), 0..40)) {
-        let (store, model, _) = play(&steps)?;
+    fn watch_from_a_compacted_revision_is_cancelled(steps in vec(step(), 0..40)) {
+        let (store, model, _) = run_history(&steps)?;
         for start in 1..model.compacted {
-            let mut hub = WatchHub::default();
-            let wish = WatchCreate { start_revision: start, ..WatchCreate::new(KeyRange::all()) };
-            let out = hub.create(&store, 0_u8, wish);
+            let mut watches = WatchHub::default();
+            let request = WatchCreate { start_revision: start, ..WatchCreate::new(KeyRange::all()) };
+            let out = watches.create(&store, 0_u8, request);
             prop_assert_eq!(out.len(), 2);
             prop_assert!(out[0].1.created && !out[0].1.canceled);
             prop_assert!(out[1].1.canceled && out[1].1.compact_revision == model.compacted);
-            prop_assert!(hub.is_empty());
+            prop_assert!(watches.is_empty());
         }
     }
 
     #[test]
-    fn every_event_knows_what_was_there_before(steps in vec(step(), 0..40)) {
-        let (_, model, live) = play(&steps)?;
+    fn every_event_has_the_correct_prev_kv(steps in vec(step(), 0..40)) {
+        let (_, model, live) = run_history(&steps)?;
         for event in live {
-            let before = model.at(event.kv.mod_revision - 1).get(&*event.kv.key);
+            let before = model.state_at(event.kv.mod_revision - 1).get(&*event.kv.key);
             prop_assert_eq!(event.prev_kv.as_deref(), before);
         }
     }
@@ -255,47 +261,47 @@ proptest! {
     fn equal_histories_have_equal_hashes_and_others_do_not(
         steps in vec(step(), 0..30), more in put(),
     ) {
-        let (mut one, ..) = play(&steps)?;
-        let (two, ..) = play(&steps)?;
-        prop_assert_eq!(one.hash_kv(0)?, two.hash_kv(0)?);
+        let (mut first, ..) = run_history(&steps)?;
+        let (second, ..) = run_history(&steps)?;
+        prop_assert_eq!(first.hash_kv(0)?, second.hash_kv(0)?);
         let mut put = more;
         put.lease = 0;
-        let applied = one.apply(&Mutation::Put(Arc::new(put)), SimTime::ZERO);
+        let applied = first.apply(&Mutation::Put(Arc::new(put)), SimTime::ZERO);
         prop_assert!(applied.result().is_ok());
-        prop_assert_ne!(one.hash_kv(0)?.hash, two.hash_kv(0)?.hash);
-        let same = one.hash_kv(two.revision())?;
-        prop_assert_eq!(same.hash, two.hash_kv(0)?.hash, "up to the same revision");
+        prop_assert_ne!(first.hash_kv(0)?.hash, second.hash_kv(0)?.hash);
+        let same = first.hash_kv(second.revision())?;
+        prop_assert_eq!(same.hash, second.hash_kv(0)?.hash, "up to the same revision");
     }
 
     #[test]
-    fn a_clone_and_its_original_go_their_own_ways(
-        steps in vec(step(), 0..20), mine in vec(step(), 0..10), others in vec(step(), 0..10),
+    fn cloned_store_is_independent_of_the_original(
+        steps in vec(step(), 0..20), original_steps in vec(step(), 0..10), clone_steps in vec(step(), 0..10),
     ) {
-        let (mut original, ..) = play(&steps)?;
+        let (mut original, ..) = run_history(&steps)?;
         let mut clone = original.clone();
-        for step in &others {
+        for step in &clone_steps {
             clone.apply(&mutation(step, clone.revision()), SimTime::ZERO);
         }
-        for step in &mine {
+        for step in &original_steps {
             original.apply(&mutation(step, original.revision()), SimTime::ZERO);
         }
-        let together = |tail: &[Step]| play(&[&steps, tail].concat());
-        prop_assert_eq!(original.hash_kv(0)?, together(&mine)?.0.hash_kv(0)?);
-        prop_assert_eq!(clone.hash_kv(0)?, together(&others)?.0.hash_kv(0)?);
+        let together = |tail: &[HistoryStep]| run_history(&[&steps, tail].concat());
+        prop_assert_eq!(original.hash_kv(0)?, together(&original_steps)?.0.hash_kv(0)?);
+        prop_assert_eq!(clone.hash_kv(0)?, together(&clone_steps)?.0.hash_kv(0)?);
         let events = |store: &MvccStore| {
             let floor = store.compacted().max(1);
             store.events_since(floor, &KeyRange::all()).collect::<Vec<_>>()
         };
-        prop_assert_eq!(events(&original), events(&together(&mine)?.0));
-        prop_assert_eq!(events(&clone), events(&together(&others)?.0));
+        prop_assert_eq!(events(&original), events(&together(&original_steps)?.0));
+        prop_assert_eq!(events(&clone), events(&together(&clone_steps)?.0));
     }
 
     #[test]
-    fn compaction_frees_what_nobody_can_see(steps in vec(step(), 0..40)) {
-        let (mut store, model, _) = play(&steps)?;
+    fn compaction_frees_unreachable_versions(steps in vec(step(), 0..40)) {
+        let (mut store, model, _) = run_history(&steps)?;
         let compact = CompactRequest { revision: store.revision(), physical: true };
         store.apply(&Mutation::Compact(compact), SimTime::ZERO);
-        let alive = model.at(model.revision());
+        let alive = model.state_at(model.revision());
         prop_assert_eq!(store.known_keys(), alive.len());
         let bytes: usize = alive.values().map(|kv| 64 + kv.key.len() + kv.value.size()).sum();
         prop_assert_eq!(store.db_size_in_use(), bytes as u64);

@@ -1,4 +1,4 @@
-//! The store as one would write it without caring for time or space: a whole map per revision.
+//! A naive reference model of the store: one full map per revision.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,31 +11,33 @@ use prova::wire::etcd::{
 pub(crate) type Pairs = BTreeMap<String, KeyValue>;
 
 /// The model: `maps[r]` is the state at revision `r`.
-pub(crate) struct Model {
+pub(crate) struct StoreModel {
     pub(crate) maps: Vec<Pairs>,
     pub(crate) compacted: Revision,
     pub(crate) leases: BTreeSet<LeaseId>,
 }
 
-impl Model {
-    /// Nothing at revision 1.
+impl StoreModel {
+    /// An empty store at revision 1.
     pub(crate) fn new() -> Self {
-        Model { maps: vec![Pairs::new(), Pairs::new()], compacted: -1, leases: BTreeSet::new() }
+        StoreModel {
+            maps: vec![Pairs::new(), Pairs::new()],
+            compacted: -1,
+            leases: BTreeSet::new(),
+        }
     }
 
-    /// The newest revision.
     pub(crate) fn revision(&self) -> Revision {
         self.maps.len() as Revision - 1
     }
 
-    /// The state at a revision.
-    pub(crate) fn at(&self, revision: Revision) -> &Pairs {
+    pub(crate) fn state_at(&self, revision: Revision) -> &Pairs {
         &self.maps[usize::try_from(revision).unwrap_or(0)]
     }
 
-    /// Applies a change; says whether it is accepted.
+    /// Applies a mutation and returns whether it was accepted.
     pub(crate) fn apply(&mut self, mutation: &Mutation) -> bool {
-        let mut next = self.at(self.revision()).clone();
+        let mut next = self.state_at(self.revision()).clone();
         let revision = self.revision() + 1;
         let changes = match mutation {
             Mutation::Put(put) => {
@@ -47,7 +49,7 @@ impl Model {
             }
             Mutation::DeleteRange(delete) => delete_pairs(&mut next, delete),
             Mutation::Txn(txn) => {
-                let Some(changes) = self.txn(&mut next, txn, revision) else { return false };
+                let Some(changes) = self.apply_txn(&mut next, txn, revision) else { return false };
                 changes
             }
             Mutation::Compact(compact) => {
@@ -59,10 +61,10 @@ impl Model {
             }
             Mutation::LeaseGrant { id, .. } => return self.leases.insert(*id),
             Mutation::LeaseRevoke(id) => {
-                let known = self.leases.remove(id);
+                let existed = self.leases.remove(id);
                 let before = next.len();
                 next.retain(|_, kv| kv.lease != *id);
-                if !known {
+                if !existed {
                     return false;
                 }
                 before - next.len()
@@ -79,9 +81,9 @@ impl Model {
         lease == NO_LEASE || self.leases.contains(&lease)
     }
 
-    fn txn(&self, next: &mut Pairs, txn: &TxnRequest, revision: Revision) -> Option<usize> {
-        let now = self.at(self.revision());
-        let holds = txn.compare.iter().all(|compare| holds(compare, now));
+    fn apply_txn(&self, next: &mut Pairs, txn: &TxnRequest, revision: Revision) -> Option<usize> {
+        let now = self.state_at(self.revision());
+        let holds = txn.compare.iter().all(|compare| evaluate_compare(compare, now));
         let ops = if holds { &txn.success } else { &txn.failure };
         let mut changes = 0;
         for op in ops {
@@ -104,14 +106,14 @@ impl Model {
         Some(changes)
     }
 
-    /// What a read gives: the pairs, the count, whether there is more. `None`: refused.
+    /// Returns the pairs, the total count and whether there are more, or `None` if the read is rejected.
     pub(crate) fn range(&self, request: &RangeRequest) -> Option<(Vec<KeyValue>, i64, bool)> {
         let at = if request.revision <= 0 { self.revision() } else { request.revision };
         if at < self.compacted || at > self.revision() {
             return None;
         }
-        let inside = |kv: &&KeyValue| inside(&request.range, &kv.key);
-        let mut kvs: Vec<KeyValue> = self.at(at).values().filter(inside).cloned().collect();
+        let in_range = |kv: &&KeyValue| in_range(&request.range, &kv.key);
+        let mut kvs: Vec<KeyValue> = self.state_at(at).values().filter(in_range).cloned().collect();
         let count = kvs.len() as i64;
         if request.count_only {
             return Some((Vec::new(), count, false));
@@ -140,8 +142,8 @@ impl Model {
     }
 }
 
-/// Membership by the letter of the definition, not by the code under test.
-fn inside(range: &KeyRange, key: &str) -> bool {
+/// Implemented independently of the code under test.
+fn in_range(range: &KeyRange, key: &str) -> bool {
     use prova::wire::etcd::RangeEnd::{FromKey, Prefix, Single, Until};
     let key = key.as_bytes();
     let start = range.key.as_bytes();
@@ -168,31 +170,33 @@ fn put_pair(pairs: &mut Pairs, key: &str, put: &prova::wire::etcd::PutRequest, r
 
 fn delete_pairs(pairs: &mut Pairs, delete: &DeleteRangeRequest) -> usize {
     let before = pairs.len();
-    pairs.retain(|key, _| !inside(&delete.range, key));
+    pairs.retain(|key, _| !in_range(&delete.range, key));
     before - pairs.len()
 }
 
-fn holds(compare: &Compare, pairs: &Pairs) -> bool {
-    let one = |kv: Option<&KeyValue>| {
-        let fits = |stored: i64, given: i64| match compare.op {
-            CompareOp::Equal => stored == given,
-            CompareOp::NotEqual => stored != given,
-            CompareOp::Greater => stored > given,
-            CompareOp::Less => stored < given,
+fn evaluate_compare(compare: &Compare, pairs: &Pairs) -> bool {
+    let matches = |kv: Option<&KeyValue>| {
+        let fits = |stored: i64, expected: i64| match compare.op {
+            CompareOp::Equal => stored == expected,
+            CompareOp::NotEqual => stored != expected,
+            CompareOp::Greater => stored > expected,
+            CompareOp::Less => stored < expected,
         };
         match &compare.target {
-            CompareTarget::Version(given) => fits(kv.map_or(0, |kv| kv.version), *given),
-            CompareTarget::Create(given) => fits(kv.map_or(0, |kv| kv.create_revision), *given),
-            CompareTarget::Mod(given) => fits(kv.map_or(0, |kv| kv.mod_revision), *given),
-            CompareTarget::Lease(given) => fits(kv.map_or(0, |kv| kv.lease), *given),
-            CompareTarget::Value(given) => kv.is_some_and(|kv| match compare.op {
-                CompareOp::Equal => kv.value == *given,
-                CompareOp::NotEqual => kv.value != *given,
-                CompareOp::Greater => kv.value > *given,
-                CompareOp::Less => kv.value < *given,
+            CompareTarget::Version(expected) => fits(kv.map_or(0, |kv| kv.version), *expected),
+            CompareTarget::Create(expected) => {
+                fits(kv.map_or(0, |kv| kv.create_revision), *expected)
+            }
+            CompareTarget::Mod(expected) => fits(kv.map_or(0, |kv| kv.mod_revision), *expected),
+            CompareTarget::Lease(expected) => fits(kv.map_or(0, |kv| kv.lease), *expected),
+            CompareTarget::Value(expected) => kv.is_some_and(|kv| match compare.op {
+                CompareOp::Equal => kv.value == *expected,
+                CompareOp::NotEqual => kv.value != *expected,
+                CompareOp::Greater => kv.value > *expected,
+                CompareOp::Less => kv.value < *expected,
             }),
         }
     };
-    let keys: Vec<_> = pairs.values().filter(|kv| inside(&compare.range, &kv.key)).collect();
-    if keys.is_empty() { one(None) } else { keys.into_iter().all(|kv| one(Some(kv))) }
+    let keys: Vec<_> = pairs.values().filter(|kv| in_range(&compare.range, &kv.key)).collect();
+    if keys.is_empty() { matches(None) } else { keys.into_iter().all(|kv| matches(Some(kv))) }
 }

@@ -1,9 +1,9 @@
-//! Authorization of reads, and the reviews.
+//! Tests of read authorization and the review APIs.
 
 use prova_protocol::message::{Caller, Credential, JSON, Request};
 use serde_json::{Value, json};
 
-use super::{CORE, Cluster, GEARS, body, items};
+use super::{CORE, GEARS, ReadCluster, body, items};
 
 const AUTHORIZATION: &str = "/apis/authorization.k8s.io/v1";
 
@@ -11,11 +11,11 @@ fn jane() -> Caller {
     Caller { impersonate_user: "jane".to_owned(), ..Caller::default() }
 }
 
-fn status_for(cluster: &Cluster, caller: &Caller, target: &str) -> u16 {
+fn status_for(cluster: &ReadCluster, caller: &Caller, target: &str) -> u16 {
     cluster.send(&Request { caller: caller.clone(), ..Request::new("GET", target) }).status
 }
 
-fn review(cluster: &Cluster, caller: Caller, target: &str, spec: &Value) -> Value {
+fn review(cluster: &ReadCluster, caller: Caller, target: &str, spec: &Value) -> Value {
     let request = Request::new("POST", target).with_body(JSON, &json!({"spec": spec}));
     let response = cluster.send(&Request { caller, ..request });
     assert_eq!(response.status, 201, "{}", body(&response));
@@ -23,8 +23,8 @@ fn review(cluster: &Cluster, caller: Caller, target: &str, spec: &Value) -> Valu
 }
 
 #[test]
-fn an_anonymous_caller_learns_the_version_and_the_health_and_nothing_else() {
-    let cluster = Cluster::new();
+fn anonymous_caller_can_only_read_version_and_health() {
+    let cluster = ReadCluster::new();
     let anonymous = Caller { credential: Credential::Anonymous, ..Caller::default() };
     for target in ["/version", "/healthz", "/livez", "/readyz"] {
         assert_eq!(status_for(&cluster, &anonymous, target), 200, "{target}");
@@ -37,7 +37,7 @@ fn an_anonymous_caller_learns_the_version_and_the_health_and_nothing_else() {
 
 #[test]
 fn a_rule_for_one_name_allows_lists_that_select_that_name() {
-    let cluster = Cluster::new();
+    let cluster = ReadCluster::new();
     for (rest, expected) in [
         ("/one", 200),
         ("/two", 403),
@@ -55,16 +55,16 @@ fn a_rule_for_one_name_allows_lists_that_select_that_name() {
 
 #[test]
 fn access_reviews_agree_with_the_authorizer() {
-    let cluster = Cluster::new();
+    let cluster = ReadCluster::new();
     for (name, allowed) in [("one", true), ("two", false)] {
         let attributes =
             json!({"verb": "get", "resource": "configmaps", "namespace": "default", "name": name});
-        let own = json!({"resourceAttributes": attributes});
-        let other = json!({"user": "jane", "resourceAttributes": attributes});
+        let self_spec = json!({"resourceAttributes": attributes});
+        let user_spec = json!({"user": "jane", "resourceAttributes": attributes});
         for (caller, path, spec) in [
-            (jane(), "selfsubjectaccessreviews", &own),
-            (Caller::default(), "subjectaccessreviews", &other),
-            (Caller::default(), "namespaces/default/localsubjectaccessreviews", &other),
+            (jane(), "selfsubjectaccessreviews", &self_spec),
+            (Caller::default(), "subjectaccessreviews", &user_spec),
+            (Caller::default(), "namespaces/default/localsubjectaccessreviews", &user_spec),
         ] {
             let status = review(&cluster, caller, &format!("{AUTHORIZATION}/{path}"), spec);
             assert_eq!(status["allowed"], allowed, "{path} {name}");
@@ -74,7 +74,7 @@ fn access_reviews_agree_with_the_authorizer() {
 
 #[test]
 fn a_caller_can_review_its_rules_its_identity_and_a_token() {
-    let cluster = Cluster::new();
+    let cluster = ReadCluster::new();
     let target = format!("{AUTHORIZATION}/selfsubjectrulesreviews");
     let rules = review(&cluster, jane(), &target, &json!({"namespace": "default"}));
     assert!(

@@ -2,27 +2,28 @@
 
 use prova_rest::Handled;
 
-use super::Cluster;
+use super::ReadCluster;
 
 const PODS: &str = "/api/v1/pods";
 
 #[test]
 fn connections_are_refused_and_watches_end_while_no_api_server_is_alive() {
-    let mut cluster = Cluster::with("", r#"(at: "55s", do: crash(apiserver(1), for: "20s"))"#);
+    let mut cluster =
+        ReadCluster::with_scenario("", r#"(at: "55s", do: crash(apiserver(1), for: "20s"))"#);
     let mut watch = cluster.watch(&format!("{PODS}?watch=true"));
-    cluster.play_until(60);
+    cluster.run_until(60);
     assert!(matches!(cluster.handle("/version"), Handled::Refused));
     assert!(cluster.events(&mut watch).1);
-    cluster.play_until(90);
+    cluster.run_until(90);
     assert_eq!(cluster.response(PODS).status, 200);
 }
 
 #[test]
 fn requests_hang_while_the_api_server_is_paused_or_cut_off() {
     for fault in ["pause(apiserver(1))", "partition([outside], [control_plane(1)])"] {
-        let mut cluster = Cluster::with("", &format!(r#"(at: "55s", do: {fault})"#));
+        let mut cluster = ReadCluster::with_scenario("", &format!(r#"(at: "55s", do: {fault})"#));
         let mut watch = cluster.watch(&format!("{PODS}?watch=true"));
-        cluster.play_until(60);
+        cluster.run_until(60);
         assert!(matches!(cluster.handle("/version"), Handled::Hangs), "{fault}");
         assert_eq!(cluster.events(&mut watch), (Vec::new(), false), "{fault}");
     }
@@ -31,10 +32,10 @@ fn requests_hang_while_the_api_server_is_paused_or_cut_off() {
 #[test]
 fn only_consistent_reads_need_a_quorum() {
     let steps = r#"(at: "55s", do: crash(etcd(1))), (at: "70s", do: crash(etcd(2)))"#;
-    let mut cluster = Cluster::with("control_planes: 3, etcd: 3", steps);
-    cluster.play_until(65);
+    let mut cluster = ReadCluster::with_scenario("control_planes: 3, etcd: 3", steps);
+    cluster.run_until(65);
     assert_eq!([PODS, "/readyz"].map(|target| cluster.response(target).status), [200, 200]);
-    cluster.play_until(75);
+    cluster.run_until(75);
     assert!(matches!(cluster.handle(PODS), Handled::Hangs));
     let cached = format!("{PODS}?resourceVersion=0");
     let targets = [&cached, "/apis", "/readyz", "/livez?exclude=etcd"];

@@ -2,11 +2,13 @@
 
 use serde_json::json;
 
-use super::{CORE, Cluster, GEARS, TABLE, accepting, body, items, names, text, texts};
+use super::{
+    CORE, GEARS, ReadCluster, TABLE, body, items, names, request_with_accept, strings_at, text,
+};
 
 #[test]
-fn selectors_choose_by_labels_and_by_fields() {
-    let cluster = Cluster::new();
+fn label_and_field_selectors_filter_lists() {
+    let cluster = ReadCluster::new();
     for (query, expected) in [
         ("labelSelector=set%3D1,tier+in+(a,c)", &["one"][..]),
         ("labelSelector=set,tier!%3Da", &["three", "two"]),
@@ -23,26 +25,26 @@ fn selectors_choose_by_labels_and_by_fields() {
     assert_eq!(count(&format!("{GEARS}?fieldSelector=spec.teeth=13")), 0);
     let events =
         cluster.get(&format!("{CORE}/events?fieldSelector=involvedObject.kind=Deployment"));
-    assert_eq!(texts(&events["items"], "/reason"), ["ScalingReplicaSet"]);
+    assert_eq!(strings_at(&events["items"], "/reason"), ["ScalingReplicaSet"]);
 }
 
 #[test]
 fn pages_come_from_one_revision_until_it_is_compacted() {
     let steps =
         r#"(at: "55s", do: delete("configmap/two")), (at: "70s", do: etcdctl("compact $rev"))"#;
-    let mut cluster = Cluster::with("", steps);
+    let mut cluster = ReadCluster::with_scenario("", steps);
     let list = format!("{CORE}/configmaps?labelSelector=set&limit=2");
     let first = cluster.get(&list);
     assert_eq!(names(&first), ["one", "three"]);
     let next = format!("{list}&continue={}", text(&first["metadata"]["continue"]));
-    cluster.play_until(60);
+    cluster.run_until(60);
     let second = cluster.get(&next);
     assert_eq!(names(&second), ["two"]);
     assert_eq!(
         second["metadata"],
         json!({"resourceVersion": first["metadata"]["resourceVersion"]})
     );
-    cluster.play_until(75);
+    cluster.run_until(75);
     let expired = cluster.response(&next);
     assert_eq!(expired.status, 410);
     let rest =
@@ -52,17 +54,17 @@ fn pages_come_from_one_revision_until_it_is_compacted() {
 
 #[test]
 fn a_page_without_selectors_counts_the_remaining_items() {
-    let page = Cluster::new().get(&format!("{CORE}/pods?limit=1"));
+    let page = ReadCluster::new().get(&format!("{CORE}/pods?limit=1"));
     assert_eq!((names(&page).len(), &page["metadata"]["remainingItemCount"]), (1, &json!(2)));
 }
 
 #[test]
-fn an_exact_version_shows_the_past_and_a_future_one_times_out() {
-    let mut cluster = Cluster::with("", r#"(at: "55s", do: delete("configmap/two"))"#);
+fn exact_resource_version_returns_old_state_and_future_version_times_out() {
+    let mut cluster = ReadCluster::with_scenario("", r#"(at: "55s", do: delete("configmap/two"))"#);
     let list = format!("{CORE}/configmaps?labelSelector=tier");
     let before = cluster.get(&list);
     let at = format!("{list}&resourceVersion={}", text(&before["metadata"]["resourceVersion"]));
-    cluster.play_until(60);
+    cluster.run_until(60);
     assert_eq!(cluster.get(&format!("{at}&resourceVersionMatch=Exact")), before);
     assert_eq!(names(&cluster.get(&at)), ["one"]);
     let future = body(&cluster.response(&format!("{list}&resourceVersion=99999999")));
@@ -70,12 +72,12 @@ fn an_exact_version_shows_the_past_and_a_future_one_times_out() {
 }
 
 #[test]
-fn a_table_has_typed_cells_wide_columns_and_the_asked_object() {
-    let cluster = Cluster::new();
+fn table_has_typed_cells_wide_columns_and_the_requested_object() {
+    let cluster = ReadCluster::new();
     let web = "/apis/apps/v1/namespaces/default/deployments/web";
     let table = cluster.get_as(web, TABLE);
     let columns = &table["columnDefinitions"];
-    assert_eq!(texts(columns, "/name")[..4], ["Name", "Ready", "Up-to-date", "Available"]);
+    assert_eq!(strings_at(columns, "/name")[..4], ["Name", "Ready", "Up-to-date", "Available"]);
     assert_eq!((&columns[0]["format"], &columns[7]["priority"]), (&json!("name"), &json!(1)));
     let row = &table["rows"][0];
     assert_eq!(items(&row["cells"])[..4], [json!("web"), json!("3/3"), json!(3), json!(3)]);
@@ -83,36 +85,38 @@ fn a_table_has_typed_cells_wide_columns_and_the_asked_object() {
     let whole = cluster.get_as(&format!("{web}?includeObject=Object"), TABLE);
     assert_eq!(whole["rows"][0]["object"], cluster.get(web));
     let gears = cluster.get_as(GEARS, TABLE);
-    assert_eq!(texts(&gears["columnDefinitions"], "/name"), ["Name", "Teeth"]);
+    assert_eq!(strings_at(&gears["columnDefinitions"], "/name"), ["Name", "Teeth"]);
     assert_eq!(gears["rows"][0]["cells"], json!(["small", 12]));
 }
 
 #[test]
-fn a_client_gets_metadata_or_yaml_when_it_asks() {
-    let cluster = Cluster::new();
+fn accept_header_selects_metadata_or_yaml() {
+    let cluster = ReadCluster::new();
     let metadata = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io";
     let list = cluster.get_as(GEARS, metadata);
     assert_eq!(names(&list), ["small"]);
     assert!(list["items"][0].get("spec").is_none());
     let small = format!("{GEARS}/small");
-    let yaml = cluster.send(&accepting(&small, "application/yaml"));
+    let yaml = cluster.send(&request_with_accept(&small, "application/yaml"));
     assert!(String::from_utf8_lossy(&yaml.body).contains("\nspec:\n  teeth: 12\n"));
     for accept in [metadata, "text/html"] {
-        assert_eq!(cluster.send(&accepting(&small, accept)).status, 406, "{accept}");
+        assert_eq!(cluster.send(&request_with_accept(&small, accept)).status, 406, "{accept}");
     }
 }
 
 #[test]
 fn metrics_cover_every_running_pod_and_every_node() {
-    let cluster = Cluster::new();
+    let cluster = ReadCluster::new();
     let pods = cluster.get("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods");
     assert_eq!(names(&pods), names(&cluster.get(&format!("{CORE}/pods"))));
     assert_eq!(pods["items"][0]["containers"][0]["name"], "main");
     let nodes = cluster.get("/apis/metrics.k8s.io/v1beta1/nodes");
     assert_eq!(names(&nodes), names(&cluster.get("/api/v1/nodes")));
-    assert!(texts(&nodes["items"], "/usage/memory").iter().any(|memory| *memory != "0Ki"));
+    assert!(strings_at(&nodes["items"], "/usage/memory").iter().any(|memory| *memory != "0Ki"));
     assert_eq!(
-        Cluster::with("addons: []", "").response("/apis/metrics.k8s.io/v1beta1").status,
+        ReadCluster::with_scenario("addons: []", "")
+            .response("/apis/metrics.k8s.io/v1beta1")
+            .status,
         404
     );
 }

@@ -23,14 +23,14 @@ const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io,application/js
 
 /// A run with the objects of `objects.yaml` and `gear.yaml`.
 #[derive(Clone)]
-struct Cluster {
+struct ReadCluster {
     run: Run,
     time_offset: i64,
 }
 
-impl Cluster {
-    /// A cluster with these fields and these steps, at 50 s.
-    fn with(cluster: &str, steps: &str) -> Cluster {
+impl ReadCluster {
+    /// Builds a cluster from RON fields and steps, and runs it to 50 s.
+    fn with_scenario(cluster: &str, steps: &str) -> ReadCluster {
         let scenario = format!(
             r#"(title: "reads", until: "5m", cluster: ({cluster}), apply: ["objects.yaml"],
                 steps: [(at: "10s", do: apply("gear.yaml")), {steps}])"#
@@ -43,16 +43,16 @@ impl Cluster {
         let loaded = load(&["reads.ron"], &Overrides::default(), &texts);
         let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
         let run = Run::new(Arc::new(plan), RunOptions::default()).expect("a cluster");
-        let mut cluster = Cluster { run, time_offset: 0 };
-        cluster.play_until(50);
+        let mut cluster = ReadCluster { run, time_offset: 0 };
+        cluster.run_until(50);
         cluster
     }
 
-    fn new() -> Cluster {
-        Cluster::with("", "")
+    fn new() -> ReadCluster {
+        ReadCluster::with_scenario("", "")
     }
 
-    fn play_until(&mut self, seconds: u64) {
+    fn run_until(&mut self, seconds: u64) {
         self.run.play_until(SimTime::from_secs(seconds));
     }
 
@@ -76,7 +76,7 @@ impl Cluster {
 
     /// The body of a successful GET.
     fn get_as(&self, target: &str, accept: &str) -> Value {
-        let response = self.send(&accepting(target, accept));
+        let response = self.send(&request_with_accept(target, accept));
         assert_eq!(response.status, 200, "{target}: {}", String::from_utf8_lossy(&response.body));
         body(&response)
     }
@@ -86,7 +86,7 @@ impl Cluster {
     }
 
     fn watch_as(&self, target: &str, accept: &str) -> ResponseStream {
-        let handled = handle(self.env(), &accepting(target, accept));
+        let handled = handle(self.env(), &request_with_accept(target, accept));
         let Handled::ResponseStream(_, stream) = handled else { panic!("{target}: {handled:?}") };
         stream
     }
@@ -109,7 +109,7 @@ impl Cluster {
     }
 }
 
-fn accepting(target: &str, accept: &str) -> Request {
+fn request_with_accept(target: &str, accept: &str) -> Request {
     Request { accept: accept.to_owned(), ..Request::new("GET", target) }
 }
 
@@ -126,17 +126,17 @@ fn text(value: &Value) -> &str {
 }
 
 /// The string at a JSON pointer in each item of a list.
-fn texts<'a>(list: &'a Value, pointer: &str) -> Vec<&'a str> {
+fn strings_at<'a>(list: &'a Value, pointer: &str) -> Vec<&'a str> {
     items(list).iter().map(|item| text(item.pointer(pointer).unwrap_or(item))).collect()
 }
 
 fn names(list: &Value) -> Vec<&str> {
-    texts(&list["items"], "/metadata/name")
+    strings_at(&list["items"], "/metadata/name")
 }
 
 #[test]
-fn refusals_read_as_the_api_server_words_them() {
-    crate::dialogue::hold("rest", Cluster::new, |cluster, line| {
+fn error_messages_match_the_api_server() {
+    crate::dialogue::run_dialogues("rest", ReadCluster::new, |cluster, line| {
         let (method, target) = line.split_once(' ').expect("a method and a target");
         let response = cluster.send(&Request::new(method, target));
         let Ok(status) = serde_json::from_slice::<Value>(&response.body) else {
@@ -146,7 +146,8 @@ fn refusals_read_as_the_api_server_words_them() {
                 String::from_utf8_lossy(&response.body).trim()
             );
         };
-        let details = status.get("details").map(|own| format!("\n{own}")).unwrap_or_default();
+        let details =
+            status.get("details").map(|details| format!("\n{details}")).unwrap_or_default();
         format!(
             "{} {}: {}{details}\n",
             response.status,
@@ -157,15 +158,15 @@ fn refusals_read_as_the_api_server_words_them() {
 }
 
 #[test]
-fn reads_leave_the_run_as_it_is() {
-    let (mut read, mut unread) = (Cluster::new(), Cluster::new());
+fn reads_do_not_change_the_digest() {
+    let (mut read, mut unread) = (ReadCluster::new(), ReadCluster::new());
     let mut watch = read.watch("/api/v1/pods?watch=true");
     for second in 51..70 {
         read.get_as("/api/v1/pods", TABLE);
         read.get("/apis/metrics.k8s.io/v1beta1/nodes");
         read.events(&mut watch);
-        read.play_until(second);
+        read.run_until(second);
     }
-    unread.play_until(69);
+    unread.run_until(69);
     assert_eq!(read.run.sim().digest(), unread.run.sim().digest());
 }

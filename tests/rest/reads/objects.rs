@@ -5,13 +5,13 @@ use prova_protocol::schema::Schema;
 use prova_protocol::time;
 use serde_json::{Value, json};
 
-use super::{CORE, Cluster, GEARS, TABLE, body, items, text};
+use super::{CORE, GEARS, ReadCluster, TABLE, body, items, text};
 
 const LEASE: &str = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/n1";
 
 #[test]
 fn every_built_in_object_fits_its_schema_and_its_table() {
-    let cluster = Cluster::new();
+    let cluster = ReadCluster::new();
     let others =
         [(Kind::Event, "events.k8s.io/v1"), (Kind::HorizontalPodAutoscaler, "autoscaling/v1")];
     for (kind, version) in
@@ -32,7 +32,7 @@ fn every_built_in_object_fits_its_schema_and_its_table() {
 
 #[test]
 fn objects_have_the_fields_that_typed_clients_require() {
-    let cluster = Cluster::new();
+    let cluster = ReadCluster::new();
     let info = &cluster.get("/api/v1/nodes/n1")["status"]["nodeInfo"];
     let required = "architecture bootID containerRuntimeVersion kernelVersion kubeProxyVersion \
         kubeletVersion machineID operatingSystem osImage systemUUID";
@@ -49,11 +49,11 @@ fn objects_have_the_fields_that_typed_clients_require() {
 }
 
 #[test]
-fn timestamps_have_their_precision_and_follow_the_offset() {
-    let mut cluster = Cluster::new();
+fn timestamps_have_the_right_precision_and_offset() {
+    let mut cluster = ReadCluster::new();
     let times = |lease: &Value| {
         [&lease["metadata"]["creationTimestamp"], &lease["spec"]["renewTime"]]
-            .map(|own| text(own).to_owned())
+            .map(|value| text(value).to_owned())
     };
     let (plain, table) = (times(&cluster.get(LEASE)), cluster.get_as(LEASE, TABLE));
     assert_eq!(plain[0].len(), "2026-01-01T00:00:00Z".len());
@@ -69,8 +69,8 @@ fn timestamps_have_their_precision_and_follow_the_offset() {
 }
 
 #[test]
-fn an_object_comes_in_the_version_of_the_path() {
-    let cluster = Cluster::new();
+fn object_is_converted_to_the_requested_api_version() {
+    let cluster = ReadCluster::new();
     let scaler =
         cluster.get("/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers/web");
     assert_eq!(scaler["apiVersion"], "autoscaling/v1");
@@ -87,7 +87,7 @@ fn an_object_comes_in_the_version_of_the_path() {
 
 #[test]
 fn the_scale_of_built_in_and_custom_kinds_can_be_read() {
-    let cluster = Cluster::new();
+    let cluster = ReadCluster::new();
     let scale = cluster.get("/apis/apps/v1/namespaces/default/deployments/web/scale");
     assert_eq!((&scale["kind"], &scale["spec"]), (&json!("Scale"), &json!({"replicas": 3})));
     assert_eq!(scale["status"], json!({"replicas": 3, "selector": "app=web"}));

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{CORE, Cluster, GEARS, TABLE, text};
+use super::{CORE, GEARS, ReadCluster, TABLE, text};
 
 const RELABEL: &str =
     r#"(at: "55s", do: apply("relabel.yaml")), (at: "60s", do: delete("configmap/two"))"#;
@@ -13,31 +13,32 @@ fn summary(events: &[Value]) -> Vec<String> {
     events.iter().map(|event| format!("{} {}", text(&event["type"]), name(event))).collect()
 }
 
-fn version(object: &Value) -> u64 {
+fn resource_version(object: &Value) -> u64 {
     text(&object["metadata"]["resourceVersion"]).parse().expect("a number")
 }
 
 #[test]
 fn objects_that_enter_and_leave_a_selector_are_added_and_deleted() {
-    let mut cluster = Cluster::with("", RELABEL);
+    let mut cluster = ReadCluster::with_scenario("", RELABEL);
     let mut watch = cluster.watch(&format!("{CORE}/configmaps?watch=1&labelSelector=tier=a"));
     assert_eq!(summary(&cluster.events(&mut watch).0), ["ADDED one"]);
     assert_eq!(cluster.events(&mut watch), (Vec::new(), false));
-    cluster.play_until(65);
+    cluster.run_until(65);
     let (events, is_over) = cluster.events(&mut watch);
     assert_eq!(summary(&events), ["DELETED one", "ADDED two", "DELETED two"]);
     assert!(
         !is_over
-            && events.is_sorted_by(|one, next| version(&one["object"]) < version(&next["object"]))
+            && events.is_sorted_by(|previous, next| resource_version(&previous["object"])
+                < resource_version(&next["object"]))
     );
 }
 
 #[test]
-fn a_watch_from_the_version_of_a_list_misses_and_repeats_nothing() {
-    let mut cluster = Cluster::with("", RELABEL);
+fn watch_from_a_list_version_has_no_gaps_or_duplicates() {
+    let mut cluster = ReadCluster::with_scenario("", RELABEL);
     let list = format!("{CORE}/configmaps?labelSelector=set");
-    let from = version(&cluster.get(&list));
-    cluster.play_until(65);
+    let from = resource_version(&cluster.get(&list));
+    cluster.run_until(65);
     let mut watch = cluster.watch(&format!("{list}&watch=true&resourceVersion={from}"));
     assert_eq!(
         summary(&cluster.events(&mut watch).0),
@@ -47,7 +48,7 @@ fn a_watch_from_the_version_of_a_list_misses_and_repeats_nothing() {
 
 #[test]
 fn bookmarks_end_the_initial_events_and_then_report_progress() {
-    let mut cluster = Cluster::new();
+    let mut cluster = ReadCluster::new();
     let options =
         "sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
     let mut watch = cluster.watch(&format!("{GEARS}?watch=true&{options}"));
@@ -57,15 +58,15 @@ fn bookmarks_end_the_initial_events_and_then_report_progress() {
         initial[1]["object"]["metadata"]["annotations"]["k8s.io/initial-events-end"],
         "true"
     );
-    cluster.play_until(115);
+    cluster.run_until(115);
     let (later, _) = cluster.events(&mut watch);
     assert_eq!(summary(&later), ["BOOKMARK -"]);
-    assert_eq!(version(&later[0]["object"]), version(&cluster.get(GEARS)));
+    assert_eq!(resource_version(&later[0]["object"]), resource_version(&cluster.get(GEARS)));
 }
 
 #[test]
 fn only_the_first_table_of_a_watch_defines_columns() {
-    let cluster = Cluster::new();
+    let cluster = ReadCluster::new();
     let mut watch = cluster.watch_as(&format!("{CORE}/pods?watch=true"), TABLE);
     let (events, _) = cluster.events(&mut watch);
     let has_columns = events.iter().map(|event| event["object"]["columnDefinitions"].is_array());
@@ -75,10 +76,11 @@ fn only_the_first_table_of_a_watch_defines_columns() {
 
 #[test]
 fn a_compacted_or_future_revision_ends_a_watch_with_410() {
-    let mut cluster = Cluster::with("", r#"(at: "70s", do: etcdctl("compact $rev"))"#);
+    let mut cluster = ReadCluster::with_scenario("", r#"(at: "70s", do: etcdctl("compact $rev"))"#);
     let past = cluster.clone();
-    let target = format!("{CORE}/pods?watch=true&resourceVersion={}", version(&cluster.get(GEARS)));
-    cluster.play_until(75);
+    let target =
+        format!("{CORE}/pods?watch=true&resourceVersion={}", resource_version(&cluster.get(GEARS)));
+    cluster.run_until(75);
     let mut ahead = cluster.watch(&format!("{CORE}/pods?watch=true"));
     let expiry: Value = serde_json::from_slice(&ahead.expire()).expect("an event");
     assert_eq!(expiry["object"]["code"], 410);
@@ -91,11 +93,12 @@ fn a_compacted_or_future_revision_ends_a_watch_with_410() {
 }
 
 #[test]
-fn a_watch_ends_with_the_definition_of_its_kind() {
-    let mut cluster = Cluster::with("", r#"(at: "55s", do: delete("crd/gears.example.com"))"#);
+fn watch_ends_when_its_crd_is_deleted() {
+    let mut cluster =
+        ReadCluster::with_scenario("", r#"(at: "55s", do: delete("crd/gears.example.com"))"#);
     let mut watch = cluster.watch(&format!("{GEARS}?watch=true"));
     assert!(!cluster.events(&mut watch).1);
-    cluster.play_until(80);
+    cluster.run_until(80);
     assert!(cluster.events(&mut watch).1);
     assert_eq!(cluster.response(GEARS).status, 404);
 }

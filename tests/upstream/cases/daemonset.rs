@@ -1,14 +1,13 @@
-//! `k8s/daemonset`: which nodes suit, and which changes of a node matter.
+//! `k8s/daemonset`: node eligibility, and which node updates trigger a sync.
 
 use prova::api::{Kind, Node, Object, PodSpec};
 use prova::controllers::daemonset::node_eligibility::NodeEligibility;
 use serde_json::{Value, json};
 
-use super::case::{Case, same};
+use super::case::{ConformanceCase, check_eq};
 use super::fixtures;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
         "should_run" => {
@@ -20,42 +19,43 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             }
             node.spec.taints.extend(fixtures::taints(&input["taints"])?);
             let verdict = NodeEligibility::of(&spec(&input["template"])?).verdict(&node);
-            same("run", &Some(verdict.run), &expect["run"].as_bool())?;
-            same("keep", &Some(verdict.keep), &expect["keep"].as_bool())
+            check_eq("run", &Some(verdict.run), &expect["run"].as_bool())?;
+            check_eq("keep", &Some(verdict.keep), &expect["keep"].as_bool())
         }
         "node_update" => {
             let eligibility = NodeEligibility::of(&spec(input)?);
             let (old, new) = (node(&input["old"])?, node(&input["new"])?);
             let affected = eligibility.is_affected(&old, &new);
-            same("enqueued", &Some(affected), &expect["enqueued"].as_bool())
+            check_eq("enqueued", &Some(affected), &expect["enqueued"].as_bool())
         }
         _ => case.unknown_kind(),
     }
 }
 
-fn node(of: &Value) -> Result<Node, String> {
-    let mut node = fixtures::node("test-node", fixtures::labels(&of["labels"]));
-    node.spec.taints = fixtures::taints(&of["taints"])?;
-    node.status.allocatable = fixtures::resources(&of["allocatable"])?;
+fn node(raw: &Value) -> Result<Node, String> {
+    let mut node = fixtures::node("test-node", fixtures::labels(&raw["labels"]));
+    node.spec.taints = fixtures::taints(&raw["taints"])?;
+    node.status.allocatable = fixtures::resources(&raw["allocatable"])?;
     Ok(node)
 }
 
-fn spec(of: &Value) -> Result<PodSpec, String> {
+fn spec(raw: &Value) -> Result<PodSpec, String> {
     let requirement =
         |part: &Value| json!({"key": part[0], "operator": part[1], "values": part[2]});
-    let terms: Vec<Value> = fixtures::list(&of["affinity"]).map(requirement).collect();
-    let mut spec = json!({"nodeName": of["nodeName"].as_str().unwrap_or_default()});
-    if of["nodeSelector"].is_object() {
-        spec["nodeSelector"] = of["nodeSelector"].clone();
+    let terms: Vec<Value> = fixtures::list(&raw["affinity"]).map(requirement).collect();
+    let mut spec = json!({"nodeName": raw["nodeName"].as_str().unwrap_or_default()});
+    if raw["nodeSelector"].is_object() {
+        spec["nodeSelector"] = raw["nodeSelector"].clone();
     }
-    if of["tolerations"].is_array() {
-        spec["tolerations"] = of["tolerations"].clone();
+    if raw["tolerations"].is_array() {
+        spec["tolerations"] = raw["tolerations"].clone();
     }
     if !terms.is_empty() {
         let required = json!({"nodeSelectorTerms": [{"matchExpressions": terms}]});
         spec["affinity"] =
             json!({"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}});
     }
-    let pod = Object::from_json(Kind::Pod, json!({"spec": spec})).map_err(|it| it.to_string())?;
+    let pod =
+        Object::from_json(Kind::Pod, json!({"spec": spec})).map_err(|error| error.to_string())?;
     pod.pod_spec().cloned().ok_or_else(|| "no spec".to_owned())
 }

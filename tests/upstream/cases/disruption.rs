@@ -1,4 +1,4 @@
-//! `k8s/disruption`: how many pods a disruption budget lets go.
+//! `k8s/disruption`: how many disruptions a PodDisruptionBudget allows.
 
 use std::sync::Arc;
 
@@ -9,10 +9,9 @@ use prova::api::{
 use prova::controllers::disruption::status;
 use serde_json::{Value, json};
 
-use super::case::{Case, same};
+use super::case::{ConformanceCase, check_eq};
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let budget = Object::from_json(Kind::PodDisruptionBudget, json!({"spec": input["budget"]}));
     let budget = budget.map_err(|e| e.to_string())?;
@@ -20,17 +19,17 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
     let owners = input["owners"].as_object().ok_or("no owners")?;
     let mut pods = Vec::new();
     for group in input["pods"].as_array().ok_or("no pods")? {
-        let place = owners.keys().position(|name| Some(name.as_str()) == group["owner"].as_str());
+        let index = owners.keys().position(|name| Some(name.as_str()) == group["owner"].as_str());
         for (ready, count) in [(true, &group["ready"]), (false, &group["unready"])] {
             for _ in 0..count.as_u64().unwrap_or(0) {
-                pods.push(Arc::new(pod(pods.len(), place, ready)));
+                pods.push(Arc::new(pod(pods.len(), index, ready)));
             }
         }
     }
     let pods: Vec<&Arc<Pod>> = pods.iter().collect();
     let scale_of = |_: &Pod, owner: &OwnerReference| {
-        let replicas = owner.name.parse().ok().and_then(|place| owners.values().nth(place));
-        let replicas = replicas.and_then(Value::as_i64).and_then(|it| i32::try_from(it).ok());
+        let replicas = owner.name.parse().ok().and_then(|index| owners.values().nth(index));
+        let replicas = replicas.and_then(Value::as_i64).and_then(|count| i32::try_from(count).ok());
         replicas.map(|replicas| (owner.uid, replicas)).ok_or_else(|| "no owner".to_owned())
     };
     let expected = status::expected_pod_counts(budget, &pods, scale_of)?;
@@ -41,20 +40,20 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         ("desired", status.desired_healthy),
         ("expected", status.expected_pods),
     ] {
-        same(name, &Some(i64::from(number)), &expect[name].as_i64())?;
+        check_eq(name, &Some(i64::from(number)), &expect[name].as_i64())?;
     }
     Ok(())
 }
 
-/// A pod of the owner at this place.
+/// `owner` is an index into the case's owners.
 fn pod(number: usize, owner: Option<usize>, ready: bool) -> Pod {
     let mut pod = Pod::default();
     pod.metadata.name = format!("pod-{number}").into();
-    if let Some(place) = owner {
+    if let Some(index) = owner {
         pod.metadata.owner_references.push(OwnerReference {
             kind: Kind::ReplicaSet,
-            name: place.to_string().into(),
-            uid: Uid::new(place as u64 + 1),
+            name: index.to_string().into(),
+            uid: Uid::new(index as u64 + 1),
             controller: true,
             block_owner_deletion: true,
         });

@@ -1,7 +1,7 @@
-//! `etcd/semantics`: dialogues with a real etcd server, held again with ours.
+//! `etcd/semantics`: replays sessions recorded from a real etcd server.
 //!
-//! A case is a list of steps and the answer to each. `parse` turns a step into etcd's own
-//! vocabulary, [`Server`] is who answers, `show` writes an answer the way the file does.
+//! A case lists steps and their responses. `parse` converts a step to a request, [`ReplayServer`] executes
+//! it, and `show` converts the response to the file's format.
 
 mod membership;
 mod parse;
@@ -10,21 +10,21 @@ mod show;
 
 use serde_json::{Map, Value, json};
 
-use self::server::Server;
-use super::case::{Case, text_or};
+use self::server::ReplayServer;
+use super::case::{ConformanceCase, text_or};
 
-/// Runs one dialogue.
+/// Replays one recorded session.
 ///
-/// A recording does not say how long after a `kill` its next step came. A case holds if it does so
-/// with that step at once, or after the others have noticed the loss.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
-    hold(case, 0).or_else(|why| hold(case, NOTICED_AFTER_MS).map_err(|_| why))
+/// Recordings omit the delay after a `kill`. A case passes if it matches either with no delay or after the
+/// other members have detected the failure.
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
+    replay(case, 0).or_else(|error| replay(case, STEP_DOWN_MS).map_err(|_| error))
 }
 
 /// By then a leader without a majority has stepped down.
-const NOTICED_AFTER_MS: u64 = 3000;
+const STEP_DOWN_MS: u64 = 3000;
 
-fn hold(case: &Case, after_kill_ms: u64) -> Result<(), String> {
+fn replay(case: &ConformanceCase, after_kill_ms: u64) -> Result<(), String> {
     if !["single", "cluster"].contains(&case.kind()) {
         return case.unknown_kind();
     }
@@ -34,30 +34,29 @@ fn hold(case: &Case, after_kill_ms: u64) -> Result<(), String> {
     if steps.len() != expect.len() {
         return Err(format!("{} steps, {} answers", steps.len(), expect.len()));
     }
-    let mut server = Server::new(&list("server_flags").unwrap_or_default())?;
+    let mut server = ReplayServer::new(&list("server_flags").unwrap_or_default())?;
     for (number, (step, expected)) in steps.iter().zip(&expect).enumerate() {
         let op = text_or(step, "op", "");
         let mut args = step.get("args").cloned().unwrap_or_else(|| json!({}));
         if op == "pause" {
             args["stays"] = json!(steps[number..].iter().any(|later| later["op"] == "resume"));
         }
-        let got = answer(&mut server, op, &args)
-            .map_err(|why| format!("step {} ({op}): {why}", number + 1))?;
+        let got = execute_step(&mut server, op, &args)
+            .map_err(|error| format!("step {} ({op}): {error}", number + 1))?;
         if op == "kill" {
             server.sleep(after_kill_ms);
         }
-        let mut expected = parse::expanded(expected);
+        let mut expected = parse::expand_repeats(expected);
         if case.kind() == "cluster" {
-            complete(&mut expected, &got);
+            fill_missing_fields(&mut expected, &got);
         }
-        differ(&got, &expected)
-            .map_or(Ok(()), |why| Err(format!("step {} ({op}): {why}", number + 1)))?;
+        find_mismatch(&got, &expected)
+            .map_or(Ok(()), |error| Err(format!("step {} ({op}): {error}", number + 1)))?;
     }
     Ok(())
 }
 
-/// Holds one step of the dialogue.
-fn answer(server: &mut Server, op: &str, args: &Value) -> Result<Value, String> {
+fn execute_step(server: &mut ReplayServer, op: &str, args: &Value) -> Result<Value, String> {
     match op {
         "sleep" => server.sleep(args["ms"].as_u64().ok_or("sleep needs ms")?),
         "restart" => return server.restart(args["member"].as_str()),
@@ -79,8 +78,8 @@ fn answer(server: &mut Server, op: &str, args: &Value) -> Result<Value, String> 
         }
         "member_list" | "member_add" | "member_remove" | "member_promote" => {
             let request = server.member_request(op, args)?;
-            let place = server.member(args["via"].as_str())?;
-            let result = server.ask(place, request);
+            let index = server.member(args["via"].as_str())?;
+            let result = server.call(index, request);
             if op == "member_add" && result.is_ok() {
                 server.name_new_member(args["as_"].as_str());
             }
@@ -95,8 +94,8 @@ fn answer(server: &mut Server, op: &str, args: &Value) -> Result<Value, String> 
         "fill" => return fill(server, args),
         _ => {
             let request = parse::request(op, args, server.leases())?;
-            let place = server.member(args["member"].as_str())?;
-            let result = server.ask(place, request);
+            let index = server.member(args["member"].as_str())?;
+            let result = server.call(index, request);
             return Ok(show::result(&result, server.leases()));
         }
     }
@@ -104,24 +103,24 @@ fn answer(server: &mut Server, op: &str, args: &Value) -> Result<Value, String> 
 }
 
 /// A write times out because both followers are dead; then they start again.
-fn restore_quorum(server: &mut Server, args: &Value) -> Result<Value, String> {
+fn restore_quorum(server: &mut ReplayServer, args: &Value) -> Result<Value, String> {
     let followers = [Some("follower1"), Some("follower2")];
-    answer(server, "put", &json!({"key": args["key"], "value": args["old"]}))?;
+    execute_step(server, "put", &json!({"key": args["key"], "value": args["old"]}))?;
     followers.into_iter().try_for_each(|name| server.kill(name).map(drop))?;
-    let put = answer(server, "put", &json!({"key": args["key"], "value": args["new"]}))?;
+    let put = execute_step(server, "put", &json!({"key": args["key"], "value": args["new"]}))?;
     followers.into_iter().try_for_each(|name| server.start(name).map(drop))?;
     Ok(json!({"ok": put["ok"] == false}))
 }
 
-/// Puts large values until the server has had enough.
-fn fill(server: &mut Server, args: &Value) -> Result<Value, String> {
+/// Puts large values until the server rejects one.
+fn fill(server: &mut ReplayServer, args: &Value) -> Result<Value, String> {
     let size = usize::try_from(args["size"].as_u64().ok_or("fill needs size")?)
         .map_err(|e| e.to_string())?;
     let mut last = json!({"ok": true});
     for number in 0..args["max"].as_u64().ok_or("fill needs max")? {
         let key = format!("{}{number}", text_or(args, "key", "f"));
         let put = json!({"key": key, "value": {"repeat": "x", "n": size}});
-        last = answer(server, "put", &put)?;
+        last = execute_step(server, "put", &put)?;
         if last["ok"] == json!(false) {
             break;
         }
@@ -129,60 +128,59 @@ fn fill(server: &mut Server, args: &Value) -> Result<Value, String> {
     Ok(last)
 }
 
-/// A cluster's revisions depend on its elections, so these cases name only some fields of a pair:
-/// the others are taken from the answer.
-fn complete(expected: &mut Value, got: &Value) {
+/// Cluster revisions depend on elections, so these cases omit some key-value fields. They are copied from the
+/// response.
+fn fill_missing_fields(expected: &mut Value, got: &Value) {
     if let (Some(expected), Some(got)) = (expected.as_object_mut(), got.as_object()) {
         for (field, value) in expected.iter_mut() {
-            complete_list(value, got.get(field).unwrap_or(&Value::Null));
+            fill_missing_in_list(value, got.get(field).unwrap_or(&Value::Null));
         }
     }
 }
 
-fn complete_list(expected: &mut Value, got: &Value) {
+fn fill_missing_in_list(expected: &mut Value, got: &Value) {
     let (Some(expected), Some(got)) = (expected.as_array_mut(), got.as_array()) else { return };
-    for (one, other) in expected.iter_mut().zip(got) {
-        if let (Some(one), Some(other)) = (one.as_object_mut(), other.as_object()) {
+    for (entry, other) in expected.iter_mut().zip(got) {
+        if let (Some(entry), Some(other)) = (entry.as_object_mut(), other.as_object()) {
             for (field, value) in other {
-                one.entry(field).or_insert_with(|| value.clone());
+                entry.entry(field).or_insert_with(|| value.clone());
             }
         }
     }
 }
 
-/// What differs, if anything does. At the top only the fields that the case names count;
-/// everything inside must be the same.
-fn differ(got: &Value, expected: &Value) -> Option<String> {
+/// At the top level, only the fields in `expected` are compared. Nested values must be equal.
+fn find_mismatch(got: &Value, expected: &Value) -> Option<String> {
     let Some(fields) = expected.as_object() else {
         return Some("the expected answer is no object".to_owned());
     };
     if let Some(allowed) = fields.get("any_of").and_then(Value::as_array) {
-        let fits = allowed.iter().any(|one| differ(got, one).is_none());
+        let fits = allowed.iter().any(|entry| find_mismatch(got, entry).is_none());
         return (!fits).then(|| format!("got {got}, which is none of {allowed:?}"));
     }
-    fields.iter().find_map(|(field, wanted)| match field.as_str() {
+    fields.iter().find_map(|(field, want)| match field.as_str() {
         "note" => None,
         _ if field.ends_with("_observed") || field.starts_with("observed") => None,
         "value" | "value_in" => {
             let value = &got["kvs"][0]["value"];
-            let fits = wanted.as_array().map_or(wanted == value, |any| any.contains(value));
-            (!fits).then(|| format!("{field}: got {value}, expected {wanted}"))
+            let fits = want.as_array().map_or(want == value, |any| any.contains(value));
+            (!fits).then(|| format!("{field}: got {value}, expected {want}"))
         }
         "term_advanced_at_least" => {
             let delta = got["term_delta"].as_u64();
-            (delta < wanted.as_u64()).then(|| format!("the term advanced by {delta:?}"))
+            (delta < want.as_u64()).then(|| format!("the term advanced by {delta:?}"))
         }
         "ttl_between" => {
             let ttl = got["ttl"].as_i64();
-            let fits = wanted[0].as_i64() <= ttl && ttl <= wanted[1].as_i64();
-            (!fits).then(|| format!("ttl {ttl:?} is not within {wanted}"))
+            let fits = want[0].as_i64() <= ttl && ttl <= want[1].as_i64();
+            (!fits).then(|| format!("ttl {ttl:?} is not within {want}"))
         }
-        "responses" if wanted.as_array().is_some_and(|w| w.iter().any(is_watch_response)) => {
-            differ_in_watch(&got["responses"], wanted)
+        "responses" if want.as_array().is_some_and(|w| w.iter().any(is_watch_response)) => {
+            find_watch_mismatch(&got["responses"], want)
         }
-        _ => (got[field] != *wanted).then(|| {
+        _ => (got[field] != *want).then(|| {
             let got = &got[field];
-            format!("{field}: got {got}, expected {wanted}")
+            format!("{field}: got {got}, expected {want}")
         }),
     })
 }
@@ -192,24 +190,24 @@ fn is_watch_response(response: &Value) -> bool {
     ["created", "events", "canceled"].iter().any(|field| response.get(field).is_some())
 }
 
-/// How events are spread over responses depends on timing: the events must be the same in the
-/// same order, none of their revisions may be split, and so must the other responses.
-fn differ_in_watch(got: &Value, wanted: &Value) -> Option<String> {
+/// Batching depends on timing, so this requires the same events in order, no split revision, and equal
+/// responses without events.
+fn find_watch_mismatch(got: &Value, want: &Value) -> Option<String> {
     let no_responses = Vec::new();
     let got = got.as_array().unwrap_or(&no_responses);
-    let wanted = wanted.as_array().unwrap_or(&no_responses);
+    let want = want.as_array().unwrap_or(&no_responses);
     let events = |responses: &[Value]| -> Vec<Value> {
         responses.iter().filter_map(|r| r["events"].as_array()).flatten().cloned().collect()
     };
-    if events(got) != events(wanted) {
-        return Some(format!("events: got {:?}, expected {:?}", events(got), events(wanted)));
+    if events(got) != events(want) {
+        return Some(format!("events: got {:?}, expected {:?}", events(got), events(want)));
     }
     let revisions = |response: &Value| -> Vec<i64> {
         let events = response["events"].as_array().cloned().unwrap_or_default();
         events.iter().filter_map(|event| event["kv"]["mod_revision"].as_i64()).collect()
     };
-    for (one, next) in got.iter().zip(got.iter().skip(1)) {
-        if let (Some(last), Some(first)) = (revisions(one).last(), revisions(next).first())
+    for (entry, next) in got.iter().zip(got.iter().skip(1)) {
+        if let (Some(last), Some(first)) = (revisions(entry).last(), revisions(next).first())
             && last == first
         {
             return Some(format!("revision {last} is split over two responses"));
@@ -219,8 +217,8 @@ fn differ_in_watch(got: &Value, wanted: &Value) -> Option<String> {
         let other = |r: &&Value| r.get("events").is_none();
         responses.iter().filter(other).filter_map(|r| r.as_object().cloned()).collect()
     };
-    let (got, wanted) = (others(got), others(wanted));
-    let fits = got.len() == wanted.len()
-        && got.iter().zip(&wanted).all(|(g, w)| w.iter().all(|(k, v)| g.get(k) == Some(v)));
-    (!fits).then(|| format!("responses without events: got {got:?}, expected {wanted:?}"))
+    let (got, want) = (others(got), others(want));
+    let fits = got.len() == want.len()
+        && got.iter().zip(&want).all(|(g, w)| w.iter().all(|(k, v)| g.get(k) == Some(v)));
+    (!fits).then(|| format!("responses without events: got {got:?}, expected {want:?}"))
 }

@@ -1,4 +1,4 @@
-//! `k8s/eviction`: when a node runs short, and whom that costs his place.
+//! `k8s/eviction`: node-pressure thresholds and eviction order.
 
 use std::collections::BTreeMap;
 
@@ -9,55 +9,54 @@ use prova::kubelet::eviction_policy::{EvictionCandidate, EvictionResource, Press
 use prova::wire::stats_summary::{ContainerStats, NodeStats, PodStats, ResourceStats};
 use serde_json::{Value, json};
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures::{list, quantity};
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
-        "order" => order(input, expect),
-        "thresholds" => thresholds(input, expect),
+        "order" => check_order(input, expect),
+        "thresholds" => check_thresholds(input, expect),
         _ => case.unknown_kind(),
     }
 }
 
 fn bytes(value: &Value) -> Result<u64, String> {
     let amount = if value.is_null() { Quantity::default() } else { quantity(value)? };
-    u64::try_from(amount.value()).map_err(|why| why.to_string())
+    u64::try_from(amount.value()).map_err(|error| error.to_string())
 }
 
-fn order(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_order(input: &Value, expect: &Value) -> Result<(), String> {
     let disk = text_or(input, "resource", "memory") == "ephemeral-storage";
     let resource = if disk { EvictionResource::Disk } else { EvictionResource::Memory };
     let mut names = BTreeMap::new();
     let mut contenders = Vec::new();
-    // From the end to the beginning, so that an order that was there already proves nothing.
+    // Reverse the pods so that already sorted input cannot pass by accident.
     for (number, pod) in (1..).zip(list(&input["pods"]).collect::<Vec<_>>().into_iter().rev()) {
         let requests = pod.get("requests").cloned().unwrap_or_else(|| json!({}));
         let containers = json!([{"name": "c", "resources": {"requests": requests}}]);
         let json = json!({"spec": {"containers": containers}});
-        let object = Object::from_json(Kind::Pod, json).map_err(|why| why.to_string())?;
+        let object = Object::from_json(Kind::Pod, json).map_err(|error| error.to_string())?;
         let spec = object.pod_spec().ok_or("not a pod")?;
         let used = pod.get("used").map(bytes).transpose()?.map(|used| {
             let (memory, disk) = if disk { (0, used) } else { (used, 0) };
             let containers = vec![ContainerStats { memory, disk, ..ContainerStats::default() }];
             PodStats { containers, ..PodStats::default() }
         });
-        let priority = pod["priority"].as_i64().and_then(|own| i32::try_from(own).ok());
-        let of = (Uid::new(number), priority.unwrap_or(0));
-        names.insert(of.0, text_or(pod, "name", ""));
-        contenders.push(EvictionCandidate::of(resource, of, spec, used.as_ref()));
+        let priority = pod["priority"].as_i64().and_then(|value| i32::try_from(value).ok());
+        let identity = (Uid::new(number), priority.unwrap_or(0));
+        names.insert(identity.0, text_or(pod, "name", ""));
+        contenders.push(EvictionCandidate::of(resource, identity, spec, used.as_ref()));
     }
     rank(&mut contenders);
-    let got: Vec<&str> = contenders.iter().map(|own| names[&own.pod]).collect();
-    let wanted: Vec<&str> = list(&expect["order"]).filter_map(Value::as_str).collect();
-    same("order", &got, &wanted)
+    let got: Vec<&str> = contenders.iter().map(|contender| names[&contender.pod]).collect();
+    let expected: Vec<&str> = list(&expect["order"]).filter_map(Value::as_str).collect();
+    check_eq("order", &got, &expected)
 }
 
-/// Looks at the node at each of the moments; the last look counts.
-fn thresholds(input: &Value, expect: &Value) -> Result<(), String> {
-    let percent = |field: &str| input[field].as_u64().and_then(|own| own.try_into().ok());
+/// Observes the node at each given time and checks the last result.
+fn check_thresholds(input: &Value, expect: &Value) -> Result<(), String> {
+    let percent = |field: &str| input[field].as_u64().and_then(|value| value.try_into().ok());
     let config = Config {
         eviction_hard_memory: bytes(&input["hard_memory"])?,
         eviction_soft_memory: bytes(&input["soft_memory"])?,
@@ -71,21 +70,21 @@ fn thresholds(input: &Value, expect: &Value) -> Result<(), String> {
         let left = if left.is_null() { capacity } else { bytes(left)? };
         Ok(ResourceStats { capacity, used: capacity.saturating_sub(left) })
     };
-    let found = NodeStats {
+    let usage = NodeStats {
         memory: share(&input["memory_left"], &input["memory"])?,
         disk: share(&input["disk_left"], &input["disk"])?,
         ..NodeStats::default()
     };
     let mut pressure = Pressure::default();
-    let mut short = None;
+    let mut starved = None;
     for at in list(&input["looks_s"]).filter_map(Value::as_u64) {
-        let demand = pressure.observe(&config, &found, SimTime::from_secs(at));
-        short = demand.map(|demand| match demand.resource {
+        let demand = pressure.observe(&config, &usage, SimTime::from_secs(at));
+        starved = demand.map(|demand| match demand.resource {
             EvictionResource::Memory => "memory",
             EvictionResource::Disk => "ephemeral-storage",
             EvictionResource::Inodes => "inodes",
             EvictionResource::Pids => "pids",
         });
     }
-    same("short", &short, &expect["short"].as_str())
+    check_eq("short", &starved, &expect["short"].as_str())
 }

@@ -1,4 +1,4 @@
-//! Nodes, pods and snapshots out of the short forms that scheduler cases use.
+//! Builds nodes, pods and snapshots from the shorthand in the scheduler cases.
 
 use std::sync::Arc;
 
@@ -25,39 +25,37 @@ pub(crate) fn pairs(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
     value.as_object().into_iter().flatten()
 }
 
-/// A text; empty for anything else.
+/// A JSON string; empty for any other value.
 pub(crate) fn text(value: &Value) -> Str {
     value.as_str().unwrap_or("").into()
 }
 
-/// A whole number.
 pub(crate) fn number(value: &Value) -> Result<i64, String> {
     value.as_i64().ok_or_else(|| format!("not a whole number: {value}"))
 }
 
-/// Labels from an object of texts.
 pub(crate) fn labels(value: &Value) -> Labels {
     pairs(value).map(|(key, value)| (key.as_str(), text(value))).collect()
 }
 
-/// A quantity from a text or a number.
+/// Parses a quantity from a string or a number.
 pub(crate) fn quantity(value: &Value) -> Result<Quantity, String> {
-    let written = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-    written.parse().map_err(|e| format!("{written}: {e}"))
+    let raw = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+    raw.parse().map_err(|e| format!("{raw}: {e}"))
 }
 
 /// A resource list; `cpu_m` means millicores.
 pub(crate) fn resources(value: &Value) -> Result<ResourceList, String> {
-    let one = |(name, amount): (&String, &Value)| match name.as_str() {
+    let convert = |(name, amount): (&String, &Value)| match name.as_str() {
         "cpu_m" => Ok(("cpu".into(), Quantity::from_milli(number(amount)?))),
         name => Ok((name.into(), quantity(amount)?)),
     };
-    pairs(value).map(one).collect()
+    pairs(value).map(convert).collect()
 }
 
 /// Containers from a list of request lists.
 pub(crate) fn containers(value: &Value) -> Result<Arc<[Container]>, String> {
-    let one = |requests: &Value| {
+    let convert = |requests: &Value| {
         let restart = requests.get("restartPolicy").or_else(|| requests.get("restart_policy"));
         let sidecar = restart.is_some() || requests["sidecar"] == Value::Bool(true);
         let mut requests = requests.get("requests").unwrap_or(requests).clone();
@@ -72,29 +70,27 @@ pub(crate) fn containers(value: &Value) -> Result<Arc<[Container]>, String> {
             ..Container::default()
         })
     };
-    let all: Result<Vec<Container>, String> = list(value).map(one).collect();
+    let all: Result<Vec<Container>, String> = list(value).map(convert).collect();
     Ok(all?.into())
 }
 
-/// A node with a name and labels.
 pub(crate) fn node(name: &str, labels: Labels) -> Node {
     let metadata = ObjectMeta { name: name.into(), labels, ..ObjectMeta::default() };
     Node { metadata, ..Node::default() }
 }
 
-/// A pod with a running number for its uid.
+/// A pod whose name and UID derive from `number`.
 pub(crate) fn pod(number: u64, labels: Labels, spec: PodSpec) -> Pod {
     let name = format!("pod-{number}").into();
     let metadata = ObjectMeta { name, labels, uid: Uid::new(number + 1), ..ObjectMeta::default() };
     Pod { metadata, spec: spec.into(), ..Pod::default() }
 }
 
-/// A pod as the scheduler reads it.
-pub(crate) fn info(pod: Pod) -> PodInfo {
+pub(crate) fn pod_info(pod: Pod) -> PodInfo {
     PodInfo::of(Arc::new(pod))
 }
 
-/// A snapshot of nodes and of pods that name their nodes.
+/// A snapshot of nodes and the pods bound to them.
 pub(crate) fn snapshot(nodes: Vec<Node>, pods: Vec<Pod>) -> Snapshot {
     let mut snapshot = Snapshot::default();
     for node in nodes {
@@ -110,17 +106,16 @@ pub(crate) fn snapshot(nodes: Vec<Node>, pods: Vec<Pod>) -> Snapshot {
 /// Taints as `[key, value, effect]`, `[key, effect]`, `{key, value?, effect}` or, as `kubectl taint`
 /// spells them, `key=value:effect`.
 ///
-/// Where a case leaves the effect out it is NoSchedule, that of `node.kubernetes.io/unschedulable`,
-/// the one taint of upstream's spreading tables. (No stored taint is without an effect: the API
-/// server requires it.)
+/// The effect defaults to NoSchedule, as in `node.kubernetes.io/unschedulable`, the only taint in upstream's
+/// spreading tests. Stored taints always have an effect, because the API server requires one.
 pub(crate) fn taints(value: &Value) -> Result<Vec<Taint>, String> {
     list(value).map(taint).collect()
 }
 
 fn taint(taint: &Value) -> Result<Taint, String> {
     let (key, value, last) = match taint {
-        Value::String(spelled) => {
-            let (pair, effect) = spelled.split_once(':').unwrap_or((spelled, ""));
+        Value::String(raw) => {
+            let (pair, effect) = raw.split_once(':').unwrap_or((raw, ""));
             let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
             (key.into(), value.into(), effect.into())
         }
@@ -147,7 +142,7 @@ fn effect(value: &Value) -> Result<Option<TaintEffect>, String> {
 
 /// Tolerations with `key`, `op`, `value`, `effect`.
 pub(crate) fn tolerations(value: &Value) -> Result<Vec<Toleration>, String> {
-    let one = |toleration: &Value| {
+    let convert = |toleration: &Value| {
         Ok(Toleration {
             key: text(&toleration["key"]),
             operator: text(&toleration["op"]),
@@ -156,10 +151,10 @@ pub(crate) fn tolerations(value: &Value) -> Result<Vec<Toleration>, String> {
             toleration_seconds: None,
         })
     };
-    list(value).map(one).collect()
+    list(value).map(convert).collect()
 }
 
-/// One requirement from its parts. An operator that nobody knows is an error at its field.
+/// An unknown operator is reported as an error at `path`.
 pub(crate) fn requirement(
     parts: (&Value, &Value, &Value),
     path: &str,
@@ -173,8 +168,8 @@ pub(crate) fn requirement(
 /// A term with `expressions` and `fields`, each `[key, operator, values]`.
 pub(crate) fn term(value: &Value) -> Result<NodeSelectorTerm, String> {
     let all = |part: &Value| -> Result<Vec<LabelRequirement>, String> {
-        let one = |item: &Value| requirement((&item[0], &item[1], &item[2]), "");
-        list(part).map(|item| one(item).map_err(|e| format!("{e:?}"))).collect()
+        let convert = |item: &Value| requirement((&item[0], &item[1], &item[2]), "");
+        list(part).map(|item| convert(item).map_err(|e| format!("{e:?}"))).collect()
     };
     let (match_expressions, match_fields) = (all(&value["expressions"])?, all(&value["fields"])?);
     Ok(NodeSelectorTerm { match_expressions, match_fields })
@@ -189,14 +184,13 @@ pub(crate) fn selector(value: Option<&Value>) -> Result<Option<NodeSelector>, St
 
 /// Preferred terms as `[weight, term]`.
 pub(crate) fn preferred(value: &Value) -> Result<Vec<PreferredSchedulingTerm>, String> {
-    let one = |item: &Value| {
+    let convert = |item: &Value| {
         let weight = i32::try_from(number(&item[0])?).map_err(|e| e.to_string())?;
         Ok(PreferredSchedulingTerm { weight, preference: term(&item[1])? })
     };
-    list(value).map(one).collect()
+    list(value).map(convert).collect()
 }
 
-/// A pod's affinity out of a required and a preferred part.
 pub(crate) fn affinity(
     required: Option<NodeSelector>,
     preferred: Vec<PreferredSchedulingTerm>,
@@ -210,7 +204,7 @@ pub(crate) fn affinity(
 }
 
 /// Compares scores by node with those that a case expects.
-pub(crate) fn same_scores(
+pub(crate) fn check_scores(
     snapshot: &Snapshot,
     nodes: &[prova::scheduler::node_info::NodeId],
     scores: &[i64],
@@ -222,5 +216,5 @@ pub(crate) fn same_scores(
     for (name, score) in pairs(expect) {
         want.insert(name.clone(), number(score)?);
     }
-    super::case::same("scores", &got, &want)
+    super::case::check_eq("scores", &got, &want)
 }

@@ -1,4 +1,4 @@
-//! `k8s/hpa`: from measurements to replicas, and how fast.
+//! `k8s/hpa`: replica calculation, scaling rates and stabilization.
 
 use std::sync::Arc;
 
@@ -19,18 +19,17 @@ use prova::controllers::hpa::stabilization::{Recommendation, StabilizationWindow
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 
 /// Late enough that every age of a case lies in the past.
 const NOW: SimTime = SimTime::from_secs(1_000_000);
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
         "replica_calc" => replica_calc(input, expect),
         "behavior_rate" => behavior_rate(input, expect),
-        "stabilize" => stabilized(input, expect),
+        "stabilize" => check_stabilization(input, expect),
         "scale_events" => scale_events(input, expect),
         _ => case.unknown_kind(),
     }
@@ -44,7 +43,7 @@ fn secs(value: &Value) -> Span {
     Span::secs(value.as_u64().unwrap_or_default())
 }
 
-fn before(age: Span) -> Time {
+fn time_ago(age: Span) -> Time {
     Time(NOW.saturating_sub(age))
 }
 
@@ -52,7 +51,7 @@ fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// The controller of upstream's tests.
+/// The configuration used by upstream's tests.
 fn config() -> Config {
     Config {
         cpu_initialization_period: Span::mins(2),
@@ -61,9 +60,9 @@ fn config() -> Config {
     }
 }
 
-/// Pod number `place`: two containers with the same request.
-fn pod(place: usize, raw: &Value) -> Arc<Pod> {
-    let metadata = ObjectMeta::named("test-namespace", format!("pod-{place}"));
+/// A pod with two containers that have the same request.
+fn pod(index: usize, raw: &Value) -> Arc<Pod> {
+    let metadata = ObjectMeta::named("test-namespace", format!("pod-{index}"));
     let mut pod = Pod { metadata, ..Pod::default() };
     let mut container = Container::default();
     if let Some(milli) = raw["request_m"].as_i64() {
@@ -80,11 +79,11 @@ fn pod(place: usize, raw: &Value) -> Arc<Pod> {
         "cool" => Span::mins(3),
         _ => Span::hours(1),
     };
-    pod.status.start_time = Some(before(age));
-    // A pod that is not ready has not been so since it started.
+    pod.status.start_time = Some(time_ago(age));
+    // An unready pod has been unready since it started.
     let ready = raw["ready"].as_bool().unwrap_or(true);
     let mut condition = Condition::new(READY, ready, Str::new(), Str::new());
-    condition.last_transition_time = Some(before(age));
+    condition.last_transition_time = Some(time_ago(age));
     pod.status.conditions.0.push(condition);
     if raw["deleted"] == true {
         pod.metadata.deletion_timestamp = Some(Time(NOW));
@@ -99,67 +98,70 @@ fn metric(value: i64) -> PodMetric {
 /// Samples of the first pods; `factor` containers of each.
 fn samples(values: &Value, factor: i64) -> PodMetricMap {
     let values = list(values).iter().filter_map(Value::as_i64);
-    let sample = |(place, value)| (Str::from(format!("pod-{place}")), metric(value * factor));
+    let sample = |(index, value)| (Str::from(format!("pod-{index}")), metric(value * factor));
     values.enumerate().map(sample).collect()
 }
 
 /// `tolerances: [down, up]`; missing means the controller's.
 fn tolerances(input: &Value, config: &Config) -> Tolerances {
-    let given = |place: usize| input["tolerances"][place].as_f64().unwrap_or(config.tolerance);
-    Tolerances { down: given(0), up: given(1) }
+    let tolerance = |index: usize| input["tolerances"][index].as_f64().unwrap_or(config.tolerance);
+    Tolerances { down: tolerance(0), up: tolerance(1) }
 }
 
 fn replica_calc(input: &Value, expect: &Value) -> Result<(), String> {
     let pods: Vec<Arc<Pod>> =
-        list(&input["pods"]).iter().enumerate().map(|(place, raw)| pod(place, raw)).collect();
+        list(&input["pods"]).iter().enumerate().map(|(index, raw)| pod(index, raw)).collect();
     let config = config();
     let current = int(&input["current"]);
     let tolerances = tolerances(input, &config);
-    let scene =
+    let cx =
         CalculatorContext { now: Time(NOW), config: &config, pods: &pods, current, tolerances };
-    let wanted = &input["metric"];
-    let target = wanted["target_m"].as_i64().unwrap_or_default();
-    let total = list(&wanted["values_m"]).iter().filter_map(Value::as_i64);
+    let spec = &input["metric"];
+    let target = spec["target_m"].as_i64().unwrap_or_default();
+    let total = list(&spec["values_m"]).iter().filter_map(Value::as_i64);
     let total = total.fold(0i64, i64::saturating_add);
-    let result = match text_or(wanted, "type", "") {
+    let result = match text_or(spec, "type", "") {
         "resource" => {
-            let mut metrics = samples(&wanted["usage_m"], 2);
-            for (name, value) in wanted["usage_by_pod"].as_object().into_iter().flatten() {
+            let mut metrics = samples(&spec["usage_m"], 2);
+            for (name, value) in spec["usage_by_pod"].as_object().into_iter().flatten() {
                 let value = value.as_i64().unwrap_or_default();
                 metrics.insert(name.as_str().into(), metric(value * 2));
             }
-            let name = Str::from(text_or(wanted, "resource", "cpu"));
-            resource_replicas(&scene, &name, int(&wanted["target_utilization"]), metrics)
+            let name = Str::from(text_or(spec, "resource", "cpu"));
+            resource_replicas(&cx, &name, int(&spec["target_utilization"]), metrics)
         }
-        "pods" => average_value_replicas(&scene, None, target, samples(&wanted["values_m"], 1)),
-        "object" | "external" => total_value_replicas(&scene, target, total),
+        "pods" => average_value_replicas(&cx, None, target, samples(&spec["values_m"], 1)),
+        "object" | "external" => total_value_replicas(&cx, target, total),
         "object_per_pod" | "external_per_pod" => {
-            Ok(per_pod_value_replicas(&scene, current, target, total))
+            Ok(per_pod_value_replicas(&cx, current, target, total))
         }
         other => return Err(format!("unknown type of metric: {other}")),
     };
-    judge(result, expect)
+    check_proposal(result, expect)
 }
 
-fn judge(result: Result<ReplicaProposal, Str>, expect: &Value) -> Result<(), String> {
+fn check_proposal(result: Result<ReplicaProposal, Str>, expect: &Value) -> Result<(), String> {
     match (result, expect["error"].as_str()) {
-        (Err(why), Some(wanted)) => {
-            // A case paraphrases the error: its words come in their order, articles aside.
-            let mut words = why.split(' ');
-            let mut telling = wanted.split(' ').filter(|word| !["a", "an", "the"].contains(word));
-            if telling.all(|wanted| words.any(|word| word == wanted)) {
+        (Err(error), Some(expected)) => {
+            // Cases paraphrase the error, so match their words in order, ignoring articles.
+            let mut words = error.split(' ');
+            let mut keywords =
+                expected.split(' ').filter(|word| !["a", "an", "the"].contains(word));
+            if keywords.all(|expected| words.any(|word| word == expected)) {
                 Ok(())
             } else {
-                Err(format!("error: got {why:?}, expected {wanted:?}"))
+                Err(format!("error: got {error:?}, expected {expected:?}"))
             }
         }
-        (Err(why), None) => Err(format!("an unexpected error: {why}")),
-        (Ok(proposal), Some(wanted)) => Err(format!("{proposal:?} instead of error {wanted:?}")),
+        (Err(error), None) => Err(format!("an unexpected error: {error}")),
+        (Ok(proposal), Some(expected)) => {
+            Err(format!("{proposal:?} instead of error {expected:?}"))
+        }
         (Ok(proposal), None) => {
-            same("replicas", &proposal.replicas, &int(&expect["replicas"]))?;
-            same("usage", &Some(proposal.usage), &expect["utilization"].as_i64())?;
+            check_eq("replicas", &proposal.replicas, &int(&expect["replicas"]))?;
+            check_eq("usage", &Some(proposal.usage), &expect["utilization"].as_i64())?;
             match expect["raw_m"].as_i64() {
-                Some(raw) => same("raw", &proposal.raw, &raw),
+                Some(raw) => check_eq("raw", &proposal.raw, &raw),
                 None => Ok(()),
             }
         }
@@ -190,15 +192,15 @@ fn rules(raw: &Value, mut defaults: DirectionRules) -> DirectionRules {
 }
 
 /// Changes spread evenly over the period, all inside it.
-fn spread(raw: &Value) -> Vec<ScaleEvent> {
+fn spread_events(raw: &Value) -> Vec<ScaleEvent> {
     let changes = list(&raw["changes"]);
     let parts = u64::try_from(changes.len()).unwrap_or(u64::MAX) + 1;
     let period = secs(&raw["total_period_s"]);
     (1u64..)
         .zip(changes)
-        .map(|(place, change)| ScaleEvent {
+        .map(|(index, change)| ScaleEvent {
             change: int(change),
-            at: before(period.scaled(place, parts)),
+            at: time_ago(period.scaled(index, parts)),
             outdated: false,
         })
         .collect()
@@ -209,19 +211,21 @@ fn behavior_rate(input: &Value, expect: &Value) -> Result<(), String> {
         up: rules(&input["up"], DirectionRules::default_up()),
         down: rules(&input["down"], DirectionRules::default_down()),
     };
-    let events =
-        ScaleEvents { up: spread(&input["up_events"]), down: spread(&input["down_events"]) };
+    let events = ScaleEvents {
+        up: spread_events(&input["up_events"]),
+        down: spread_events(&input["down_events"]),
+    };
     let range = ReplicaRange { min: int(&input["min"]), max: int(&input["max"]) };
     let numbers = (int(&input["current"]), int(&input["desired"]));
     let limited = apply_limits(numbers, range, (&directions, &events), Time(NOW));
-    same("replicas", &limited.replicas, &int(&expect["replicas"]))?;
-    same("condition", &limited.reason.as_str(), &text_or(expect, "condition", ""))
+    check_eq("replicas", &limited.replicas, &int(&expect["replicas"]))?;
+    check_eq("condition", &limited.reason.as_str(), &text_or(expect, "condition", ""))
 }
 
-fn stabilized(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_stabilization(input: &Value, expect: &Value) -> Result<(), String> {
     let mut past: Vec<Recommendation> = list(&input["recommendations"])
         .iter()
-        .map(|pair| Recommendation { replicas: int(&pair[0]), at: before(secs(&pair[1])) })
+        .map(|pair| Recommendation { replicas: int(&pair[0]), at: time_ago(secs(&pair[1])) })
         .collect();
     let windows = StabilizationWindows {
         up: secs(&input["up_window_s"]),
@@ -229,14 +233,14 @@ fn stabilized(input: &Value, expect: &Value) -> Result<(), String> {
     };
     let numbers = (int(&input["current"]), int(&input["desired"]));
     let (replicas, reason, _) = stabilize(&mut past, numbers, windows, Time(NOW));
-    same("replicas", &replicas, &int(&expect["replicas"]))?;
-    if let Some(wanted) = expect["condition"].as_str() {
-        same("condition", &reason.as_str(), &wanted)?;
+    check_eq("replicas", &replicas, &int(&expect["replicas"]))?;
+    if let Some(expected) = expect["condition"].as_str() {
+        check_eq("condition", &reason.as_str(), &expected)?;
     }
     if expect["kept"].is_array() {
-        let kept: Vec<i32> = past.iter().map(|known| known.replicas).collect();
-        let wanted: Vec<i32> = list(&expect["kept"]).iter().map(int).collect();
-        same("kept", &kept, &wanted)?;
+        let kept: Vec<i32> = past.iter().map(|entry| entry.replicas).collect();
+        let expected: Vec<i32> = list(&expect["kept"]).iter().map(int).collect();
+        check_eq("kept", &kept, &expected)?;
     }
     Ok(())
 }
@@ -244,13 +248,13 @@ fn stabilized(input: &Value, expect: &Value) -> Result<(), String> {
 fn scale_events(input: &Value, expect: &Value) -> Result<(), String> {
     let event = |pair: &Value| ScaleEvent {
         change: int(&pair[0]),
-        at: before(secs(&pair[1])),
+        at: time_ago(secs(&pair[1])),
         outdated: false,
     };
     let up: Vec<ScaleEvent> = list(&input["events"]).iter().map(event).collect();
     let mut events = ScaleEvents { up, down: Vec::new() };
     let changed = replica_change_in_period(&events.up, Span::mins(1), Time(NOW));
-    same("change in the last minute", &changed, &int(&expect["change_in_last_60s"]))?;
+    check_eq("change in the last minute", &changed, &int(&expect["change_in_last_60s"]))?;
     let directions = input["policies_periods_s"].as_array().map(|periods| {
         let policy = |period| RatePolicy { amount: PolicyAmount::Pods(7), period: secs(period) };
         let mut up = DirectionRules::default_up();
@@ -260,9 +264,9 @@ fn scale_events(input: &Value, expect: &Value) -> Result<(), String> {
     events.store(directions.as_ref(), (0, int(&input["store_change"])), Time(NOW));
     let kept: Vec<(i32, bool)> =
         events.up.iter().map(|event| (event.change, event.outdated)).collect();
-    let wanted: Vec<(i32, bool)> = list(&expect["events_after"])
+    let expected: Vec<(i32, bool)> = list(&expect["events_after"])
         .iter()
         .map(|pair| (int(&pair[0]), pair[1].as_bool().unwrap_or_default()))
         .collect();
-    same("events", &kept, &wanted)
+    check_eq("events", &kept, &expected)
 }

@@ -1,4 +1,4 @@
-//! `k8s/interpod_affinity`: who must, must not, would like and would rather not be near whom.
+//! `k8s/interpod_affinity`: required and preferred pod affinity and anti-affinity.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,32 +12,31 @@ use prova::scheduler::framework::{FilterPlugin, PreFiltered, ScorePlugin};
 use prova::scheduler::plugins::inter_pod_affinity::InterPodAffinity;
 use serde_json::Value;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    let mut snapshot = stage(input)?;
-    let pod = fixtures::info(pod(1000, &input["pod"])?);
+    let mut snapshot = build_snapshot(input)?;
+    let pod = fixtures::pod_info(pod(1000, &input["pod"])?);
     let mut plugin = InterPodAffinity::default();
     if let Some(weight) = input.get("hardPodAffinityWeight") {
         plugin.hard_pod_affinity_weight = fixtures::number(weight)?;
     }
     let filtered = plugin.pre_filter(&pod, &mut snapshot);
     match case.kind() {
-        "filter" => filter(expect, &snapshot, &filtered, |state, node| {
+        "filter" => check_filter(expect, &snapshot, &filtered, |state, node| {
             plugin.filter(state, &pod, snapshot.node(node))
         }),
         "score" => {
             let ids = snapshot.order().to_vec();
             let state = plugin.pre_score(&pod, &ids, &mut snapshot);
             match text_or(expect, "status", "Success") {
-                "Skip" => return same("left out", &state.is_none(), &true),
-                // Whoever cannot be read is refused before any node is looked at.
+                "Skip" => return check_eq("left out", &state.is_none(), &true),
+                // A pod with invalid terms is rejected in PreFilter.
                 "Error" => {
                     let refused = matches!(filtered, PreFiltered::Rejected(_));
-                    return same("refused", &refused, &true);
+                    return check_eq("refused", &refused, &true);
                 }
                 _ => {}
             }
@@ -47,41 +46,41 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                 scores = ids.iter().copied().map(score).collect();
                 plugin.normalize(&state, &mut scores);
             }
-            fixtures::same_scores(&snapshot, &ids, &scores, &expect["scores"])
+            fixtures::check_scores(&snapshot, &ids, &scores, &expect["scores"])
         }
         _ => case.unknown_kind(),
     }
 }
 
-fn filter<S>(
+fn check_filter<S>(
     expect: &Value,
     snapshot: &Snapshot,
     filtered: &PreFiltered<S>,
-    judge: impl Fn(&S, prova::scheduler::node_info::NodeId) -> Result<(), FilterRejection>,
+    run_filter: impl Fn(&S, prova::scheduler::node_info::NodeId) -> Result<(), FilterRejection>,
 ) -> Result<(), String> {
     let state = match filtered {
         PreFiltered::Skip => None,
         PreFiltered::Ready(state) | PreFiltered::Only(state, _) => Some(state),
         PreFiltered::Rejected(rejection) => {
-            return same("status", &rejection.code(), &text_or(expect, "status", "Success"));
+            return check_eq("status", &rejection.code(), &text_or(expect, "status", "Success"));
         }
     };
     let mut got = BTreeMap::new();
     for node in snapshot.present() {
-        let verdict = state.map_or(Ok(()), |state| judge(state, node.id));
+        let verdict = state.map_or(Ok(()), |state| run_filter(state, node.id));
         let word = match verdict {
             Ok(()) => "ok",
-            Err(rejection) => word_of(&rejection)?,
+            Err(rejection) => rejection_label(&rejection)?,
         };
         got.insert(node.name.to_string(), word);
     }
     let nodes = fixtures::pairs(&expect["nodes"]);
     let want = nodes.map(|(name, word)| (name.clone(), word.as_str().unwrap_or(""))).collect();
-    same("nodes", &got, &want)
+    check_eq("nodes", &got, &want)
 }
 
-/// The case's word for a refusal; it says the code, too.
-fn word_of(rejection: &FilterRejection) -> Result<&'static str, String> {
+/// Returns the case's label for a rejection, and checks its status code.
+fn rejection_label(rejection: &FilterRejection) -> Result<&'static str, String> {
     let texts = rejection.reason.texts().join(", ");
     let (word, code) = match texts.as_str() {
         "node(s) didn't match pod affinity rules" => ("affinity", "UnschedulableAndUnresolvable"),
@@ -91,11 +90,11 @@ fn word_of(rejection: &FilterRejection) -> Result<&'static str, String> {
         }
         other => return Err(format!("an unknown reason: {other}")),
     };
-    same("code", &rejection.code(), &code)?;
+    check_eq("code", &rejection.code(), &code)?;
     Ok(word)
 }
 
-fn stage(input: &Value) -> Result<Snapshot, String> {
+fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
     let nodes = fixtures::pairs(&input["nodes"]);
     let nodes =
         nodes.map(|(name, labels)| fixtures::node(name, fixtures::labels(labels))).collect();
@@ -144,10 +143,10 @@ fn term(value: &Value) -> Result<PodAffinityTerm, String> {
         if !value.is_array() {
             return Ok(None);
         }
-        let one = |item: &Value| -> Result<LabelRequirement, String> {
+        let parse = |item: &Value| -> Result<LabelRequirement, String> {
             fixtures::requirement((&item[0], &item[1], &item[2]), "").map_err(|e| format!("{e:?}"))
         };
-        let match_expressions = fixtures::list(value).map(one).collect::<Result<_, _>>()?;
+        let match_expressions = fixtures::list(value).map(parse).collect::<Result<_, _>>()?;
         Ok(Some(LabelSelector { match_expressions, ..LabelSelector::default() }))
     };
     let keys = |field: &str| fixtures::list(&value[field]).map(fixtures::text).collect();

@@ -17,37 +17,36 @@ use prova::controllers::replicaset::deletion_order::DeletionOrder;
 use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
-use super::case::{Case, either, same, text_or};
+use super::case::{ConformanceCase, check_eq, first_field, text_or};
 use super::fixtures::list;
 
-/// The moment of every case; far enough from the start for any age.
+/// Late enough that any age can be subtracted.
 const NOW: Time = Time(SimTime::from_secs(1_000_000));
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
         "sync" => sync::sync(input, expect),
-        "backoff_record" => record(input, expect),
-        "backoff_remaining" => remaining(input, expect),
+        "backoff_record" => check_backoff_record(input, expect),
+        "backoff_remaining" => check_remaining_backoff(input, expect),
         "backoff_remaining_per_index" => remaining_per_index(input, expect),
         "finish_time" => finish_time(input, expect),
-        "succeeded_indexes" => succeeded(input, expect),
+        "succeeded_indexes" => check_succeeded_indexes(input, expect),
         "has_index" => {
-            let all = list(&input["intervals"]).flat_map(|it| int(&it[0])..=int(&it[1]));
+            let all = list(&input["intervals"]).flat_map(|value| int(&value[0])..=int(&value[1]));
             let has = IndexIntervals::default().with(all).has(int(&input["index"]));
-            same("has", &Some(has), &expect["has"].as_bool())
+            check_eq("has", &Some(has), &expect["has"].as_bool())
         }
         "first_pending" => first_pending(input, expect),
-        "duplicates" => duplicates(input, expect),
+        "duplicates" => check_duplicates(input, expect),
         "generate_name" => {
             let name =
                 completion_indexes::generate_name(text_or(input, "job", ""), int(&input["index"]));
-            same("generateName", &name.as_str(), &text_or(expect, "generateName", ""))
+            check_eq("generateName", &name.as_str(), &text_or(expect, "generateName", ""))
         }
-        "cron_missed" | "cron_recent" => cron::recent(input, expect),
-        "cron_next" => cron::next(input, expect),
-        "job_order" => cron::order(input, expect),
+        "cron_missed" | "cron_recent" => cron::check_most_recent(input, expect),
+        "cron_next" => cron::check_next_schedule(input, expect),
+        "job_order" => cron::check_job_order(input, expect),
         _ => case.unknown_kind(),
     }
 }
@@ -60,8 +59,8 @@ fn optional(value: &Value) -> Option<i32> {
     (!value.is_null()).then(|| int(value))
 }
 
-/// A moment by its distance from now.
-fn at(offset: i64, unit: Span) -> Time {
+/// The time at `offset` units from `NOW`.
+fn time_at(offset: i64, unit: Span) -> Time {
     let span = unit * offset.unsigned_abs();
     Time(if offset < 0 { NOW.0.saturating_sub(span) } else { NOW.0 + span })
 }
@@ -79,12 +78,12 @@ fn pod(number: u64, phase: PodPhase, index: Option<&str>) -> Pod {
 }
 
 /// The pods that a list of `[index, phase]` describes.
-fn pods(of: &Value) -> Vec<Arc<Pod>> {
-    let one = |(number, of): (u64, &Value)| {
-        let phase = serde_json::from_value(of[1].clone()).unwrap_or_default();
-        Arc::new(pod(number, phase, of[0].as_str()))
+fn pods(raw: &Value) -> Vec<Arc<Pod>> {
+    let convert = |(number, raw): (u64, &Value)| {
+        let phase = serde_json::from_value(raw[1].clone()).unwrap_or_default();
+        Arc::new(pod(number, phase, raw[0].as_str()))
     };
-    (0..).zip(list(of)).map(one).collect()
+    (0..).zip(list(raw)).map(convert).collect()
 }
 
 fn set_ready(pod: &mut Pod, since: Time, ready: bool) {
@@ -93,29 +92,29 @@ fn set_ready(pod: &mut Pod, since: Time, ready: bool) {
     pod.status.conditions.0.push(condition);
 }
 
-fn record(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_backoff_record(input: &Value, expect: &Value) -> Result<(), String> {
     let times = |field: &str| -> Vec<Time> {
         let all = list(&input[field]).filter_map(Value::as_i64);
-        all.map(|ms| at(ms, Span::millis(1))).collect()
+        all.map(|ms| time_at(ms, Span::millis(1))).collect()
     };
     let count = |value: &Value| u32::try_from(int(value)).unwrap_or(0);
     let before = BackoffRecord { count: count(&input["stored_failures"]), last: None };
     let after = before.after_times(&times("succeeded_ms"), &times("failed_ms"));
-    same("failures", &after.count, &count(&expect["failures_after_last_success"]))?;
-    let last = expect["last_failure_ms"].as_i64().map(|ms| at(ms, Span::millis(1)));
-    same("last failure", &after.last, &last)
+    check_eq("failures", &after.count, &count(&expect["failures_after_last_success"]))?;
+    let last = expect["last_failure_ms"].as_i64().map(|ms| time_at(ms, Span::millis(1)));
+    check_eq("last failure", &after.last, &last)
 }
 
-fn remaining(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_remaining_backoff(input: &Value, expect: &Value) -> Result<(), String> {
     let secs = |value: &Value| Span::secs(value.as_u64().unwrap_or(0));
     let count = u32::try_from(int(&input["failures"])).unwrap_or(0);
     let last = Time(NOW.0.saturating_sub(secs(&input["seconds_since_last_failure"])));
     let delays = (secs(&input["base_s"]), secs(&input["max_s"]));
     let left = BackoffRecord { count, last: Some(last) }.remaining(delays, NOW);
-    same("remaining", &left, &secs(&expect["remaining_s"]))
+    check_eq("remaining", &left, &secs(&expect["remaining_s"]))
 }
 
-/// A pod that failed just now waits by the number of failures of its index before it.
+/// The backoff of a pod that just failed depends on the earlier failures of its index.
 fn remaining_per_index(input: &Value, expect: &Value) -> Result<(), String> {
     let secs = |value: &Value| Span::secs(value.as_u64().unwrap_or(0));
     let last = &input["last_failed_pod"];
@@ -134,12 +133,13 @@ fn remaining_per_index(input: &Value, expect: &Value) -> Result<(), String> {
     });
     let delays = (secs(&input["base_s"]), secs(&input["max_s"]));
     let left = backoff_per_index::remaining_backoff(failed.as_ref(), delays, NOW);
-    same("remaining", &left, &secs(&expect["remaining_s"]))
+    check_eq("remaining", &left, &secs(&expect["remaining_s"]))
 }
 
-/// A container that ended then, or at an unknown time (a text), or runs (null).
-fn ended(name: &Str, at_second: &Value) -> ContainerStatus {
-    let finished_at = at_second.as_i64().map_or(Time(SimTime::ZERO), |it| at(it, Span::secs(1)));
+/// `at_second` is the finish time, a string if that is unknown, or null if the container is running.
+fn container_status(name: &Str, at_second: &Value) -> ContainerStatus {
+    let finished_at =
+        at_second.as_i64().map_or(Time(SimTime::ZERO), |value| time_at(value, Span::secs(1)));
     let ended = ContainerStateTerminated { finished_at, ..ContainerStateTerminated::default() };
     let terminated = (!at_second.is_null()).then(|| Box::new(ended));
     let state = ContainerState { terminated, ..ContainerState::default() };
@@ -150,51 +150,51 @@ fn finish_time(input: &Value, expect: &Value) -> Result<(), String> {
     let second = Span::secs(1);
     let mut pod = Pod::default();
     for at_second in list(&input["containers_finished_s"]) {
-        pod.status.container_statuses.push(ended(&Str::new(), at_second));
+        pod.status.container_statuses.push(container_status(&Str::new(), at_second));
     }
     let mut sidecars = Vec::new();
-    for (place, at_second) in
-        list(either(input, &["sidecars_finished_s", "sidecar_finished_s"])).enumerate()
+    for (index, at_second) in
+        list(first_field(input, &["sidecars_finished_s", "sidecar_finished_s"])).enumerate()
     {
         let restart_policy = Some(RestartPolicy::Always);
-        let name = Str::from(format!("sidecar-{place}"));
-        pod.status.init_container_statuses.push(ended(&name, at_second));
+        let name = Str::from(format!("sidecar-{index}"));
+        pod.status.init_container_statuses.push(container_status(&name, at_second));
         sidecars.push(Container { name, restart_policy, ..Container::default() });
     }
     pod.spec.init_containers = sidecars.into();
     for (field, ready) in [("ready_false_since_s", false), ("ready_true_since_s", true)] {
         if let Some(since) = input[field].as_i64() {
-            set_ready(&mut pod, at(since, second), ready);
+            set_ready(&mut pod, time_at(since, second), ready);
         }
     }
     let meta = &mut pod.metadata;
-    meta.deletion_timestamp = input["deletion_s"].as_i64().map(|it| at(it, second));
+    meta.deletion_timestamp = input["deletion_s"].as_i64().map(|value| time_at(value, second));
     meta.deletion_grace_period_seconds = input["grace_s"].as_i64();
-    meta.creation_timestamp = input["created_s"].as_i64().map(|it| at(it, second));
-    let wanted = at(expect["finished_s"].as_i64().unwrap_or(0), second);
-    same("finished", &pod_failure_backoff::pod_finish_time(&pod), &wanted)
+    meta.creation_timestamp = input["created_s"].as_i64().map(|value| time_at(value, second));
+    let expected = time_at(expect["finished_s"].as_i64().unwrap_or(0), second);
+    check_eq("finished", &pod_failure_backoff::pod_finish_time(&pod), &expected)
 }
 
 fn intervals(value: &Value) -> Vec<(i32, i32)> {
-    list(value).map(|it| (int(&it[0]), int(&it[1]))).collect()
+    list(value).map(|value| (int(&value[0]), int(&value[1]))).collect()
 }
 
-fn succeeded(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_succeeded_indexes(input: &Value, expect: &Value) -> Result<(), String> {
     let mut job = Job::default();
     job.spec.completion_mode = CompletionMode::Indexed;
     job.spec.completions = optional(&input["completions"]);
     job.status.completed_indexes = text_or(input, "completedIndexes", "").into();
     let (before, all) = sync_plan::succeeded_indexes(&job, &pods(&input["pods"]));
-    same("from the status", &before.intervals().to_vec(), &intervals(&expect["from_status"]))?;
-    same("all", &all.intervals().to_vec(), &intervals(&expect["all"]))
+    check_eq("from the status", &before.intervals().to_vec(), &intervals(&expect["from_status"]))?;
+    check_eq("all", &all.intervals().to_vec(), &intervals(&expect["all"]))
 }
 
 fn first_pending(input: &Value, expect: &Value) -> Result<(), String> {
     let completions = int(&input["completions"]);
     // Indexes that are done are given as pods or as intervals.
     let done = |field: &str| {
-        let intervals = list(&input[field]).filter(|it| it[0].is_i64());
-        let intervals = intervals.flat_map(|it| int(&it[0])..=int(&it[1]));
+        let intervals = list(&input[field]).filter(|value| value[0].is_i64());
+        let intervals = intervals.flat_map(|value| int(&value[0])..=int(&value[1]));
         let ended = pods(&input[field]);
         let ended =
             ended.iter().filter_map(|pod| completion_indexes::valid_index(pod, completions));
@@ -209,21 +209,21 @@ fn first_pending(input: &Value, expect: &Value) -> Result<(), String> {
         &active,
         &[&succeeded, &failed],
     );
-    same("indexes", &got, &list(&expect["indexes"]).map(int).collect())
+    check_eq("indexes", &got, &list(&expect["indexes"]).map(int).collect())
 }
 
-fn duplicates(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_duplicates(input: &Value, expect: &Value) -> Result<(), String> {
     let ranking = DeletionOrder { now: NOW, deletion_cost: false, logarithmic: false };
-    let given = pods(&input["pods"]);
+    let input_pods = pods(&input["pods"]);
     let (remove, keep) =
-        completion_indexes::split_duplicate_pods(&given, int(&input["completions"]), ranking);
-    let shown = |pods: &[Arc<Pod>]| -> Vec<Value> {
-        let one = |pod: &Arc<Pod>| {
+        completion_indexes::split_duplicate_pods(&input_pods, int(&input["completions"]), ranking);
+    let to_json = |pods: &[Arc<Pod>]| -> Vec<Value> {
+        let convert = |pod: &Arc<Pod>| {
             let index = pod.metadata.annotations.get(&COMPLETION_INDEX);
             json!([index.map_or("-", |index| index.as_str()), format!("{:?}", pod.status.phase)])
         };
-        pods.iter().map(one).collect()
+        pods.iter().map(convert).collect()
     };
-    same("remove", &shown(&remove), &list(&expect["remove"]).cloned().collect())?;
-    same("keep", &shown(&keep), &list(&expect["keep"]).cloned().collect())
+    check_eq("remove", &to_json(&remove), &list(&expect["remove"]).cloned().collect())?;
+    check_eq("keep", &to_json(&keep), &list(&expect["keep"]).cloned().collect())
 }

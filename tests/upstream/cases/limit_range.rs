@@ -1,12 +1,11 @@
-//! `k8s/limit_range`: what a LimitRange lets in.
+//! `k8s/limit_range`: LimitRange admission.
 
 use prova::api::{Kind, LimitRange, Object, Resource};
 use serde_json::{Value, json};
 
-use super::case::{Case, same};
+use super::case::{ConformanceCase, check_eq};
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let rule = json!({"type": input["type"], "min": list(input, "min"), "max": list(input, "max"),
         "maxLimitRequestRatio": list(input, "ratio")});
@@ -18,7 +17,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         read(Kind::Pod, pod(input)?)?
     };
     let refusal = LimitRange::of(&range).ok_or("no range")?.refusal(&object);
-    same("allowed", &Some(refusal.is_none()), &expect["allowed"].as_bool())
+    check_eq("allowed", &Some(refusal.is_none()), &expect["allowed"].as_bool())
 }
 
 fn list(value: &Value, name: &str) -> Value {
@@ -29,16 +28,16 @@ fn resources(value: &Value) -> Value {
     json!({"requests": list(value, "requests"), "limits": list(value, "limits")})
 }
 
-/// Equal containers; beside them `init` containers (`sidecar: true` for those that stay), what the
-/// `pod` states as a whole, and its `overhead`.
+/// A pod with identical containers, plus `init` containers (optionally `sidecar: true`), `pod`-level
+/// resources and `overhead`.
 fn pod(input: &Value) -> Result<Value, String> {
     let count = input["containers"].as_u64().ok_or("no containers")?;
-    let own = resources(input);
+    let requirements = resources(input);
     let containers: Vec<Value> =
-        (0..count).map(|n| json!({"name": format!("c{n}"), "resources": own})).collect();
-    let init = input["init"].as_array().into_iter().flatten().enumerate().map(|(n, it)| {
-        let mut container = json!({"name": format!("i{n}"), "resources": resources(it)});
-        if it["sidecar"] == true {
+        (0..count).map(|n| json!({"name": format!("c{n}"), "resources": requirements})).collect();
+    let init = input["init"].as_array().into_iter().flatten().enumerate().map(|(n, raw)| {
+        let mut container = json!({"name": format!("i{n}"), "resources": resources(raw)});
+        if raw["sidecar"] == true {
             container["restartPolicy"] = "Always".into();
         }
         container

@@ -35,12 +35,12 @@ mod validation;
 mod volume_binding;
 mod world;
 
-use case::Case;
+use case::ConformanceCase;
 
 /// Runs one case: `Err` says what differed.
-pub(crate) type Runner = fn(&Case) -> Result<(), String>;
+pub(crate) type Runner = fn(&ConformanceCase) -> Result<(), String>;
 
-/// Which runner knows which file.
+/// Maps each case file to its runner.
 pub(crate) const RUNNERS: &[(&str, Runner)] = &[
     ("etcd/semantics", etcd_semantics::run),
     ("k8s/cel", cel::run),

@@ -1,4 +1,4 @@
-//! `k8s/node_affinity`: where pods must and would like to be.
+//! `k8s/node_affinity`: required and preferred node affinity.
 
 use std::sync::Arc;
 
@@ -13,13 +13,12 @@ use prova::scheduler::framework::ScorePlugin;
 use prova::scheduler::plugins::node_affinity::NodeAffinity;
 use serde_json::Value;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     match case.kind() {
-        "match" => matched(case),
+        "match" => check_match(case),
         "selector_error" => selector_error(case),
         "preferred_raw" => preferred_raw(case),
         "score" => score(case),
@@ -40,45 +39,46 @@ fn pod(input: &Value) -> Result<Pod, String> {
     Ok(fixtures::pod(1, Labels::default(), spec))
 }
 
-fn named(input: &Value) -> (String, Labels) {
+fn node_name_and_labels(input: &Value) -> (String, Labels) {
     let node = &input["node"];
     (text_or(node, "name", "").to_owned(), fixtures::labels(&node["labels"]))
 }
 
-fn matched(case: &Case) -> Result<(), String> {
-    let (name, labels) = named(case.input());
+fn check_match(case: &ConformanceCase) -> Result<(), String> {
+    let (name, labels) = node_name_and_labels(case.input());
     let pod = pod(case.input())?;
     let required = RequiredNodeAffinity::of(&pod.spec).matches(&name, &labels);
-    // With the rules that the scheduler adds; a node that is new helps if it suits.
+    // Covers the scheduler's added affinity: a new node triggers a requeue only if it matches.
     let suits = plugin(case.input())?.node_change_helps(&pod, None, &fixtures::node(&name, labels));
-    same("match", &Some(required && suits), &case.expect()["match"].as_bool())
+    check_eq("match", &Some(required && suits), &case.expect()["match"].as_bool())
 }
 
-fn same_errors(found: &[NodeSelectorError], wanted: &Value) -> Result<(), String> {
-    let found: Vec<(&str, &str)> = found.iter().map(|e| (e.field.as_str(), e.kind)).collect();
-    let wanted: Vec<(&str, &str)> =
-        fixtures::list(wanted).map(|e| (text_or(e, "field", ""), text_or(e, "kind", ""))).collect();
-    same("errors", &found, &wanted)
+fn check_errors(actual: &[NodeSelectorError], expected: &Value) -> Result<(), String> {
+    let actual: Vec<(&str, &str)> = actual.iter().map(|e| (e.field.as_str(), e.kind)).collect();
+    let expected: Vec<(&str, &str)> = fixtures::list(expected)
+        .map(|e| (text_or(e, "field", ""), text_or(e, "kind", "")))
+        .collect();
+    check_eq("errors", &actual, &expected)
 }
 
-fn selector_error(case: &Case) -> Result<(), String> {
+fn selector_error(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
-    let mut found = preferred_errors(&fixtures::preferred(&input["preferred"])?);
+    let mut actual = preferred_errors(&fixtures::preferred(&input["preferred"])?);
     if let Some(selector) = fixtures::selector(input.get("required"))? {
-        found.extend(selector.errors());
+        actual.extend(selector.errors());
     }
-    same_errors(&found, &case.expect()["errors"])
+    check_errors(&actual, &case.expect()["errors"])
 }
 
-fn preferred_raw(case: &Case) -> Result<(), String> {
+fn preferred_raw(case: &ConformanceCase) -> Result<(), String> {
     let terms = fixtures::preferred(&case.input()["preferred"])?;
-    if let Some(wanted) = case.expect().get("errors") {
-        return same_errors(&preferred_errors(&terms), wanted);
+    if let Some(expected) = case.expect().get("errors") {
+        return check_errors(&preferred_errors(&terms), expected);
     }
-    same("errors", &preferred_errors(&terms), &Vec::new())?;
-    let (name, labels) = named(case.input());
+    check_eq("errors", &preferred_errors(&terms), &Vec::new())?;
+    let (name, labels) = node_name_and_labels(case.input());
     let want = fixtures::number(&case.expect()["score"])?;
-    same("score", &preferred_weight(&terms, &name, &labels), &want)
+    check_eq("score", &preferred_weight(&terms, &name, &labels), &want)
 }
 
 fn plugin(input: &Value) -> Result<NodeAffinity, String> {
@@ -91,7 +91,7 @@ fn plugin(input: &Value) -> Result<NodeAffinity, String> {
     Ok(NodeAffinity { added: (added != Affinity::default()).then(|| Arc::new(added)) })
 }
 
-fn score(case: &Case) -> Result<(), String> {
+fn score(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let plugin = plugin(input)?;
     let nodes = fixtures::pairs(&input["nodes"]);
@@ -99,45 +99,45 @@ fn score(case: &Case) -> Result<(), String> {
         nodes.map(|(name, labels)| fixtures::node(name, fixtures::labels(labels))).collect();
     let mut snapshot = fixtures::snapshot(nodes, Vec::new());
     let ids = snapshot.order().to_vec();
-    let pod = fixtures::info(pod(input)?);
+    let pod = fixtures::pod_info(pod(input)?);
     let mut scores = vec![0; ids.len()];
     if let Some(state) = plugin.pre_score(&pod, &ids, &mut snapshot) {
         let score = |id| plugin.score(&state, snapshot.node(id), &snapshot);
         scores = ids.iter().copied().map(score).collect();
         plugin.normalize(&state, &mut scores);
     }
-    fixtures::same_scores(&snapshot, &ids, &scores, &expect["scores"])
+    fixtures::check_scores(&snapshot, &ids, &scores, &expect["scores"])
 }
 
-fn requirements(case: &Case) -> Result<(), String> {
+fn requirements(case: &ConformanceCase) -> Result<(), String> {
     let expect = case.expect();
     let read = |(i, item): (usize, &Value)| {
         let path = format!("root[{i}]");
-        let wanted = fixtures::requirement((&item[0], &item[1], &item[2]), &path)?;
-        checked_requirement(&wanted, &path)
+        let requirement = fixtures::requirement((&item[0], &item[1], &item[2]), &path)?;
+        checked_requirement(&requirement, &path)
     };
     let read: Result<Vec<_>, NodeSelectorError> =
         fixtures::list(&case.input()["requirements"]).enumerate().map(read).collect();
-    let mut found = match (read, expect.get("error")) {
-        (Err(error), Some(wanted)) => {
-            let wanted = (text_or(wanted, "field", ""), text_or(wanted, "kind", ""));
-            return same("error", &(error.field.as_str(), error.kind), &wanted);
+    let mut actual = match (read, expect.get("error")) {
+        (Err(error), Some(expected)) => {
+            let expected = (text_or(expected, "field", ""), text_or(expected, "kind", ""));
+            return check_eq("error", &(error.field.as_str(), error.kind), &expected);
         }
         (Err(error), None) => return Err(format!("{error:?}")),
-        (Ok(_), Some(wanted)) => return Err(format!("no error, expected {wanted}")),
-        (Ok(found), None) => found,
+        (Ok(_), Some(expected)) => return Err(format!("no error, expected {expected}")),
+        (Ok(actual), None) => actual,
     };
-    found.sort_by(|one, two| one.key().cmp(two.key()));
-    let wanted = text_or(expect, "selector", "");
-    if wanted == "nothing" {
+    actual.sort_by(|a, b| a.key().cmp(b.key()));
+    let expected = text_or(expect, "selector", "");
+    if expected == "nothing" {
         // A term without requirements matches nothing.
-        return same("no requirement", &found.len(), &0);
+        return check_eq("no requirement", &actual.len(), &0);
     }
-    let wanted: Selector = wanted.parse().map_err(|e| format!("{e}"))?;
-    same("selector", &Selector::of(found).to_string(), &wanted.to_string())
+    let expected: Selector = expected.parse().map_err(|e| format!("{e}"))?;
+    check_eq("selector", &Selector::of(actual).to_string(), &expected.to_string())
 }
 
-fn requeue(case: &Case) -> Result<(), String> {
+fn requeue(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
     let node = |field: &str| {
         let labels = input.get(field).filter(|labels| labels.is_object());
@@ -146,5 +146,5 @@ fn requeue(case: &Case) -> Result<(), String> {
     let new = node("new_labels").ok_or("a node event without its node")?;
     let old = node("old_labels");
     let helps = plugin(input)?.node_change_helps(&pod(input)?, old.as_ref(), &new);
-    same("hint", &if helps { "Queue" } else { "Skip" }, &text_or(case.expect(), "hint", ""))
+    check_eq("hint", &if helps { "Queue" } else { "Skip" }, &text_or(case.expect(), "hint", ""))
 }

@@ -1,4 +1,4 @@
-//! `k8s/node_lifecycle`: silent nodes, zones, and how long pods may stay.
+//! `k8s/node_lifecycle`: unresponsive nodes, zone states and taint-based eviction.
 
 use std::collections::BTreeMap;
 
@@ -23,13 +23,12 @@ use prova::kernel::OrderedMap;
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
 
-use super::case::{Case, either, same, text_or};
+use super::case::{ConformanceCase, check_eq, first_field, text_or};
 
-/// The moment of the first look; old nodes were made three years before.
+/// The time of the first monitor pass. Old nodes were created three years earlier.
 const T0: u64 = 200_000_000;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
         "zone_state" => zone_state(input, expect),
@@ -54,7 +53,7 @@ fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-fn status_of(text: &str) -> ConditionStatus {
+fn parse_status(text: &str) -> ConditionStatus {
     match text {
         "True" => ConditionStatus::True,
         "False" => ConditionStatus::False,
@@ -62,7 +61,7 @@ fn status_of(text: &str) -> ConditionStatus {
     }
 }
 
-/// The controller of upstream's tests.
+/// The configuration used by upstream's tests.
 fn config() -> Config {
     Config { monitor_grace_period: Span::secs(40), ..Config::default() }
 }
@@ -82,14 +81,14 @@ fn zone_state(input: &Value, expect: &Value) -> Result<(), String> {
     let nodes: Vec<Node> = list(&input["nodes"]).iter().map(zone_node).collect();
     let config = config();
     let mut zones = ZoneTracker::default();
-    for (pass, (field, wanted)) in
+    for (pass, (field, expected)) in
         [("ready_before", "initial"), ("ready_after", "following")].into_iter().enumerate()
     {
         let mut counts: OrderedMap<NodeZone, ReadyCounts> = OrderedMap::new();
         for (node, ready) in nodes.iter().zip(list(&input[field])) {
             zones.ensure(&NodeZone::of(node), &config);
             if node.metadata.labels.get(&LABEL_EXCLUDE_DISRUPTION).is_none() {
-                let ready = ready.as_str().map(status_of);
+                let ready = ready.as_str().map(parse_status);
                 counts.entry(NodeZone::of(node)).or_default().add(ready);
             }
         }
@@ -97,25 +96,25 @@ fn zone_state(input: &Value, expect: &Value) -> Result<(), String> {
         zones.judge(&counts, &config, now);
         let states: BTreeMap<String, &str> = zones
             .states()
-            .map(|(zone, state)| (format!("{}/{}", zone.region, zone.zone), name_of(state)))
+            .map(|(zone, state)| (format!("{}/{}", zone.region, zone.zone), zone_state_name(state)))
             .collect();
         let empty = serde_json::Map::new();
-        let wanted: BTreeMap<String, &str> = expect[wanted]
+        let expected: BTreeMap<String, &str> = expect[expected]
             .as_object()
             .unwrap_or(&empty)
             .iter()
             .map(|(zone, state)| {
-                // Nodes without labels of a place are in a zone without a name.
+                // Nodes without topology labels are in the unnamed zone.
                 let zone = if zone.contains('/') { zone.clone() } else { format!("/{zone}") };
                 (zone, state.as_str().unwrap_or_default())
             })
             .collect();
-        same(field, &states, &wanted)?;
+        check_eq(field, &states, &expected)?;
     }
     Ok(())
 }
 
-fn name_of(state: ZoneState) -> &'static str {
+fn zone_state_name(state: ZoneState) -> &'static str {
     match state {
         ZoneState::Initial => "Initial",
         ZoneState::Normal => "Normal",
@@ -129,7 +128,7 @@ fn latest(moments: &Value, now: u64) -> Option<u64> {
     list(moments).iter().filter_map(Value::as_u64).filter(|moment| *moment <= now).max()
 }
 
-/// The node as it stands at `now`.
+/// The node's state at `now`.
 fn node(input: &Value, now: u64) -> Node {
     let mut node = Node { metadata: ObjectMeta::named("", "node0"), ..Node::default() };
     let age = input["node_age_s"].as_u64().unwrap_or(94_694_400);
@@ -137,7 +136,7 @@ fn node(input: &Value, now: u64) -> Node {
     let default = serde_json::json!({"Ready": "True"});
     let status = if input.get("status").is_some() { &input["status"] } else { &default };
     for (kind, status) in status.as_object().into_iter().flatten() {
-        let status = status_of(status.as_str().unwrap_or_default());
+        let status = parse_status(status.as_str().unwrap_or_default());
         let mut condition = Condition::new(kind.as_str().into(), status, Str::new(), Str::new());
         condition.last_heartbeat_time = latest(&input["status_heartbeats"], now).map(at);
         condition.last_transition_time = Some(at(0));
@@ -146,9 +145,8 @@ fn node(input: &Value, now: u64) -> Node {
     node
 }
 
-/// Every look of a case, and what the last one wrote: conditions, whether pods are marked, and
-/// when.
-fn looks(input: &Value) -> Option<(Conditions, bool, u64)> {
+/// Returns the last write: the conditions, whether pods are marked not ready, and its time.
+fn run_monitor_passes(input: &Value) -> Option<(Conditions, bool, u64)> {
     let config = config();
     let mut health = None;
     let mut written = None;
@@ -157,43 +155,43 @@ fn looks(input: &Value) -> Option<(Conditions, bool, u64)> {
         let mut lease = Lease::default();
         lease.spec.renew_time = latest(&input["lease_renewed"], now).map(at);
         let lease = lease.spec.renew_time.is_some().then_some(lease);
-        let seen = NodeHealthData::look(health, &node, lease.as_ref(), at(now));
-        if seen.is_silent(&config, at(now))
+        let observed = NodeHealthData::look(health, &node, lease.as_ref(), at(now));
+        if observed.is_silent(&config, at(now))
             && let Some(conditions) = unknown_conditions(&node, at(now))
         {
             written = Some((conditions, node.status.conditions.is_true(&READY), now));
         }
-        health = Some(seen);
+        health = Some(observed);
     }
     written
 }
 
 fn monitor(input: &Value, expect: &Value) -> Result<(), String> {
-    let written = looks(input);
+    let written = run_monitor_passes(input);
     if expect["change"] == "none" {
-        return same("written", &written.map(|(conditions, ..)| conditions), &None);
+        return check_eq("written", &written.map(|(conditions, ..)| conditions), &None);
     }
     let Some((conditions, marked, now)) = written else {
         return Err("nothing was written".to_owned());
     };
-    same("moment", &Some(now), &expect["at_s"].as_u64())?;
-    let mut wanted = Vec::new();
+    check_eq("moment", &Some(now), &expect["at_s"].as_u64())?;
+    let mut expected = Vec::new();
     for row in list(&expect["conditions"]) {
-        let text = |place: usize| row[place].as_str().unwrap_or_default();
-        wanted.push((text(0), status_of(text(1)), text(2)));
+        let text = |index: usize| row[index].as_str().unwrap_or_default();
+        expected.push((text(0), parse_status(text(1)), text(2)));
     }
     let got: Vec<(&str, ConditionStatus, &str)> = conditions
         .0
         .iter()
         .map(|condition| (condition.kind.as_str(), condition.status, condition.reason.as_str()))
         .collect();
-    same("conditions", &got, &wanted)?;
+    check_eq("conditions", &got, &expected)?;
     if let Some(message) = expect["message"].as_str() {
         let all = conditions.0.iter().all(|condition| condition.message == message);
-        same("every message is the expected one", &all, &true)?;
+        check_eq("every message is the expected one", &all, &true)?;
     }
     match expect["pods_marked_not_ready"].as_bool() {
-        Some(wanted) => same("pods are marked", &marked, &wanted),
+        Some(expected) => check_eq("pods are marked", &marked, &expected),
         None => Ok(()),
     }
 }
@@ -209,21 +207,21 @@ fn pods_not_ready(input: &Value, expect: &Value) -> Result<(), String> {
     let pods_per_node = input["pods_per_node"].as_u64().unwrap_or(1);
     let mut updates = 0u64;
     for _ in 0..nodes {
-        let Some((_, true, now)) = looks(input) else { continue };
+        let Some((_, true, now)) = run_monitor_passes(input) else { continue };
         for _ in 0..pods_per_node {
             let mut pod = ready_pod();
             let marked =
                 pod_not_ready_condition(&pod, at(now)).ok_or("a ready pod is not marked")?;
             pod.status.conditions.set(marked, at(now));
-            same("marked again", &pod_not_ready_condition(&pod, at(now)), &None)?;
+            check_eq("marked again", &pod_not_ready_condition(&pod, at(now)), &None)?;
             updates += 1;
         }
     }
-    if let Some(wanted) = expect["pods_marked_not_ready"].as_bool() {
-        same("pods are marked", &(updates > 0), &wanted)?;
+    if let Some(expected) = expect["pods_marked_not_ready"].as_bool() {
+        check_eq("pods are marked", &(updates > 0), &expected)?;
     }
     match expect["pod_status_updates"].as_u64() {
-        Some(wanted) => same("updates", &updates, &wanted),
+        Some(expected) => check_eq("updates", &updates, &expected),
         None => Ok(()),
     }
 }
@@ -250,16 +248,16 @@ fn tolerations(pairs: &Value) -> Vec<Toleration> {
     list(pairs).iter().map(toleration).collect()
 }
 
-/// How long a pod may stay where it is; one without a node does so for ever.
-fn stays(pod_node: &str, taints: &[Taint], tolerations: &[Toleration]) -> TolerationTime {
+/// How long the pod tolerates the taints; forever if it is unscheduled.
+fn tolerated_time(pod_node: &str, taints: &[Taint], tolerations: &[Toleration]) -> TolerationTime {
     if pod_node.is_empty() || taints.is_empty() {
         return TolerationTime::Forever;
     }
     toleration_time(taints, tolerations)
 }
 
-/// When the pod goes, if it may stay so long, one state after the other, a moment apart.
-fn goes(states: &[TolerationTime]) -> Option<Time> {
+/// When the pod is evicted if `states` follow each other at 10 ms intervals.
+fn eviction_time(states: &[TolerationTime]) -> Option<Time> {
     let mut timer = None;
     for (now, stay) in (0u64..).zip(states) {
         let now = Time(SimTime::from_secs(T0) + Span::millis(10 * now));
@@ -273,21 +271,25 @@ fn goes(states: &[TolerationTime]) -> Option<Time> {
     timer.map(|timer| timer.due)
 }
 
-/// Whether it is gone when upstream's tests look: after the time of the case, and then for up to
-/// 5 s if they wait for it (`verifyPodActions`). Every deletion writes the condition first.
-fn judge(goes: Option<Time>, case: &Value, expect: &Value) -> Result<(), String> {
+/// Checks deletion as upstream does: after the case's delay, plus up to 5 s if a deletion is expected
+/// (`verifyPodActions`). Every deletion writes the condition first.
+fn check_eviction(evicted_at: Option<Time>, case: &Value, expect: &Value) -> Result<(), String> {
     let slept = case["observe_after_s"].as_f64().unwrap_or(0.0);
-    let patience = if expect["deleted"] == true { 5.0 } else { 0.0 };
-    let goes = goes.map(|at| at.0.since(SimTime::from_secs(T0)).as_secs_f64());
-    // A moment for what happens at once.
-    let gone = goes.is_some_and(|secs| secs <= slept + patience + 0.02);
-    same("deleted", &Some(gone), &expect["deleted"].as_bool())?;
-    same("condition patched", &Some(gone), &expect["condition_patched"].as_bool())
+    let timeout = if expect["deleted"] == true { 5.0 } else { 0.0 };
+    let evicted_at = evicted_at.map(|at| at.0.since(SimTime::from_secs(T0)).as_secs_f64());
+    // The 20 ms margin covers immediate evictions.
+    let deleted = evicted_at.is_some_and(|secs| secs <= slept + timeout + 0.02);
+    check_eq("deleted", &Some(deleted), &expect["deleted"].as_bool())?;
+    check_eq("condition patched", &Some(deleted), &expect["condition_patched"].as_bool())
 }
 
 fn evict(input: &Value, expect: &Value) -> Result<(), String> {
     let (taints, tolerations) = (taints(&input["taints"]), tolerations(&input["tolerations"]));
-    judge(goes(&[stays(text_or(input, "pod_node", ""), &taints, &tolerations)]), input, expect)
+    check_eviction(
+        eviction_time(&[tolerated_time(text_or(input, "pod_node", ""), &taints, &tolerations)]),
+        input,
+        expect,
+    )
 }
 
 fn evict_update(input: &Value, expect: &Value) -> Result<(), String> {
@@ -295,57 +297,64 @@ fn evict_update(input: &Value, expect: &Value) -> Result<(), String> {
         let taints = taints(&input["taints"]);
         ["before", "after"].map(|state| {
             let state = &input[state];
-            stays(text_or(state, "pod_node", ""), &taints, &tolerations(&state["tolerations"]))
+            tolerated_time(
+                text_or(state, "pod_node", ""),
+                &taints,
+                &tolerations(&state["tolerations"]),
+            )
         })
     } else {
         let tolerations = tolerations(&input["tolerations"]);
-        ["old_taints", "new_taints"].map(|node| stays("node1", &taints(&input[node]), &tolerations))
+        ["old_taints", "new_taints"]
+            .map(|node| tolerated_time("node1", &taints(&input[node]), &tolerations))
     };
-    judge(goes(&states), input, expect)
+    check_eviction(eviction_time(&states), input, expect)
 }
 
 /// A node whose taints change step by step: whether a timer for the pod runs after each.
 fn evict_steps(input: &Value, expect: &Value) -> Result<(), String> {
     let tolerations = tolerations(&input["tolerations"]);
     let (mut timer, mut runs) = (None, Vec::new());
-    for (now, numbers) in (0u64..).zip(list(either(input, &["taint_steps", "taints"]))) {
+    for (now, numbers) in (0u64..).zip(list(first_field(input, &["taint_steps", "taints"]))) {
         let now = Time(SimTime::from_secs(T0) + Span::millis(10 * now));
-        timer =
-            match EvictionTimer::decide(timer, stays("node1", &taints(numbers), &tolerations), now)
-            {
-                TimerDecision::Keep => timer,
-                TimerDecision::Stay => None,
-                TimerDecision::Go => return Err("it goes at once".to_owned()),
-                TimerDecision::Start(timer) => Some(timer),
-            };
+        timer = match EvictionTimer::decide(
+            timer,
+            tolerated_time("node1", &taints(numbers), &tolerations),
+            now,
+        ) {
+            TimerDecision::Keep => timer,
+            TimerDecision::Stay => None,
+            TimerDecision::Go => return Err("it goes at once".to_owned()),
+            TimerDecision::Start(timer) => Some(timer),
+        };
         runs.push(timer.is_some());
     }
-    let queued = list(either(expect, &["queued", "queued_for_deletion"]));
-    let wanted: Vec<bool> = queued.iter().map(|it| *it == true).collect();
-    same("queued", &runs, &wanted)?;
+    let queued = list(first_field(expect, &["queued", "queued_for_deletion"]));
+    let expected: Vec<bool> = queued.iter().map(|value| *value == true).collect();
+    check_eq("queued", &runs, &expected)?;
     // A timer that still runs after the last step deletes the pod.
     expect["deleted"]
         .as_bool()
-        .map_or(Ok(()), |deleted| same("deleted", &timer.is_some(), &deleted))
+        .map_or(Ok(()), |deleted| check_eq("deleted", &timer.is_some(), &deleted))
 }
 
 /// Every text in `value` with the name of its field, at any depth.
-fn leaves<'a>(value: &'a Value, name: &'a str, found: &mut Vec<(&'a str, &'a str)>) {
+fn collect_strings<'a>(value: &'a Value, name: &'a str, found: &mut Vec<(&'a str, &'a str)>) {
     match value {
         Value::String(text) => found.push((name, text)),
-        Value::Array(items) => items.iter().for_each(|item| leaves(item, name, found)),
+        Value::Array(items) => items.iter().for_each(|item| collect_strings(item, name, found)),
         Value::Object(fields) => {
-            fields.iter().for_each(|(name, value)| leaves(value, name, found));
+            fields.iter().for_each(|(name, value)| collect_strings(value, name, found));
         }
         Value::Null | Value::Bool(_) | Value::Number(_) => {}
     }
 }
 
-/// The Event about a pod: every text that the case expects stands in a field of it.
-fn event(case: &Case) -> Result<(), String> {
+/// Checks the fields of the pod's Event.
+fn event(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
     let mut about = vec![("test", text_or(case.raw(), "test", "")), ("kind", case.kind())];
-    leaves(input, "input", &mut about);
+    collect_strings(input, "input", &mut about);
     let cancels = about.iter().any(|(_, text)| text.to_ascii_lowercase().contains("cancel"));
     let notice = if cancels { EvictionEvent::Cancelled } else { EvictionEvent::Marked };
     let pod = text_or(input, "pod", "test/test");
@@ -360,15 +369,15 @@ fn event(case: &Case) -> Result<(), String> {
         ("namespace", about.namespace.to_string()),
         ("name", about.name.to_string()),
     ];
-    let mut wanted = Vec::new();
-    leaves(case.expect(), "message", &mut wanted);
-    if wanted.is_empty() {
+    let mut expected = Vec::new();
+    collect_strings(case.expect(), "message", &mut expected);
+    if expected.is_empty() {
         return Err("nothing is expected".to_owned());
     }
-    for (name, text) in wanted {
+    for (name, text) in expected {
         let got = fields.iter().find(|(field, _)| *field == name);
         let got = got.ok_or_else(|| format!("an Event has no field {name}"))?;
-        same(name, &got.1.as_str(), &text)?;
+        check_eq(name, &got.1.as_str(), &text)?;
     }
     Ok(())
 }
@@ -376,12 +385,12 @@ fn event(case: &Case) -> Result<(), String> {
 fn evict_many(input: &Value, expect: &Value) -> Result<(), String> {
     let taints = taints(&input["taints_added"]);
     for (name, pairs) in input["pods"].as_object().into_iter().flatten() {
-        let wanted = expect["deleted_at_s"][name].as_u64();
-        let got = goes(&[stays("node1", &taints, &tolerations(pairs))]);
+        let expected = expect["deleted_at_s"][name].as_u64();
+        let got = eviction_time(&[tolerated_time("node1", &taints, &tolerations(pairs))]);
         let got = got.map(|at| at.0.since(SimTime::from_secs(T0)).as_secs());
-        same(name, &got, &wanted)?;
+        check_eq(name, &got, &expected)?;
         let kept = list(&expect["kept"]).iter().any(|kept| kept == name);
-        same("kept", &got.is_none(), &kept)?;
+        check_eq("kept", &got.is_none(), &kept)?;
     }
     Ok(())
 }
@@ -389,9 +398,9 @@ fn evict_many(input: &Value, expect: &Value) -> Result<(), String> {
 fn delay(input: &Value, expect: &Value) -> Result<(), String> {
     let times: Vec<Option<i64>> =
         list(&input["tolerationSeconds"]).iter().map(Value::as_i64).collect();
-    let wanted = match expect["delay_s"].as_u64() {
+    let expected = match expect["delay_s"].as_u64() {
         Some(secs) => TolerationTime::For(Span::secs(secs)),
         None => TolerationTime::Forever,
     };
-    same("delay", &min_toleration_time(&times), &wanted)
+    check_eq("delay", &min_toleration_time(&times), &expected)
 }

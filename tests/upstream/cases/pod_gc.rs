@@ -1,4 +1,4 @@
-//! `k8s/pod_gc`: pods that nobody else will ever remove.
+//! `k8s/pod_gc`: pod garbage collection.
 
 use std::collections::BTreeSet;
 
@@ -8,62 +8,62 @@ use prova::controllers::pod_gc::{PodGarbageCollector, PodGcKey, QUARANTINE_TIME}
 use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures::list;
-use super::world::World;
+use super::world::ControllerHarness;
 
-/// Runs one case: a first sweep, what changes then, and another sweep after `after` quarantines.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+/// Runs one GC pass, applies the case's changes, and runs another after the given delay.
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     if case.kind() != "sweep" {
         return case.unknown_kind();
     }
     let (input, expect) = (case.input(), case.expect());
-    let mut world = World::new();
-    let threshold = input["threshold"].as_i64().and_then(|own| i32::try_from(own).ok());
+    let mut world = ControllerHarness::new();
+    let threshold = input["threshold"].as_i64().and_then(|value| i32::try_from(value).ok());
     world.config.terminated_pod_gc_threshold = threshold.unwrap_or(0);
-    for (place, pod) in list(&input["pods"]).enumerate() {
-        world.put(read(Kind::Pod, pod, place)?);
+    for (index, pod) in list(&input["pods"]).enumerate() {
+        world.put(parse_object(Kind::Pod, pod, index)?);
     }
     for node in list(&input["nodes"]) {
-        world.put(read(Kind::Node, node, 0)?);
+        world.put(parse_object(Kind::Node, node, 0)?);
     }
     for node in list(&input["unseen_nodes"]) {
-        let node = read(Kind::Node, node, 0)?;
-        world.unseen.insert((Kind::Node, node.key()), node);
+        let node = parse_object(Kind::Node, node, 0)?;
+        world.uncached.insert((Kind::Node, node.key()), node);
     }
     let mut collector = PodGarbageCollector::new(&world.config);
-    world.look(&mut collector, &PodGcKey);
+    world.sync(&mut collector, &PodGcKey);
     if let Some(halves) = input["after_half_quarantines"].as_u64() {
-        same("deleted at once", &world.writes, &Vec::new())?;
+        check_eq("deleted at once", &world.writes, &Vec::new())?;
         world.now += Span::nanos(QUARANTINE_TIME.as_nanos() / 2 * halves);
         for name in list(&input["then_gone"]).filter_map(Value::as_str) {
-            world.unseen.remove(&(Kind::Node, ObjectKey::new("", name)));
+            world.uncached.remove(&(Kind::Node, ObjectKey::new("", name)));
             world.remove(Kind::Node, &ObjectKey::new("", name));
         }
         for node in list(&input["then_there"]) {
-            world.put(read(Kind::Node, node, 0)?);
+            world.put(parse_object(Kind::Node, node, 0)?);
         }
         for node in list(&input["then_unseen"]) {
-            let node = read(Kind::Node, node, 0)?;
-            world.unseen.insert((Kind::Node, node.key()), node);
+            let node = parse_object(Kind::Node, node, 0)?;
+            world.uncached.insert((Kind::Node, node.key()), node);
         }
-        world.look(&mut collector, &PodGcKey);
+        world.sync(&mut collector, &PodGcKey);
     }
     let done = |verb: &str| -> BTreeSet<String> {
-        let of = |(own, name): &(&str, String)| (*own == verb).then(|| name.clone());
-        world.writes.iter().filter_map(of).collect()
+        let matching = |(action, name): &(&str, String)| (*action == verb).then(|| name.clone());
+        world.writes.iter().filter_map(matching).collect()
     };
-    let wanted = |field: &str| -> BTreeSet<String> {
+    let expected = |field: &str| -> BTreeSet<String> {
         list(&expect[field]).filter_map(Value::as_str).map(str::to_owned).collect()
     };
-    same("deleted", &done("delete"), &wanted("deleted"))?;
-    same("marked as failed", &done("patch"), &wanted("patched"))
+    check_eq("deleted", &done("delete"), &expected("deleted"))?;
+    check_eq("marked as failed", &done("patch"), &expected("patched"))
 }
 
 /// A pod `{name, phase, reason?, node?, leaving?, grace?, finalizers?}` or a node
 /// `{name, ready?, taints?}`; the pods are an hour apart.
-fn read(kind: Kind, value: &Value, place: usize) -> Result<Object, String> {
-    let hours = u64::try_from(place).unwrap_or(0);
+fn parse_object(kind: Kind, value: &Value, index: usize) -> Result<Object, String> {
+    let hours = u64::try_from(index).unwrap_or(0);
     let mut json = json!({
         "metadata": {"name": text_or(value, "name", ""), "finalizers": value["finalizers"],
             "deletionGracePeriodSeconds": value["grace"]},
@@ -80,11 +80,11 @@ fn read(kind: Kind, value: &Value, place: usize) -> Result<Object, String> {
         json["spec"] = json!({"taints": list(&value["taints"]).collect::<Vec<_>>()});
         json["status"] = json!({"conditions": [{"type": "Ready", "status": status}]});
     }
-    let mut object = Object::from_json(kind, json).map_err(|why| why.to_string())?;
-    let made = prova::api::Time(SimTime::from_secs(3_600 * (hours + 1)));
+    let mut object = Object::from_json(kind, json).map_err(|error| error.to_string())?;
+    let created = prova::api::Time(SimTime::from_secs(3_600 * (hours + 1)));
     let meta = object.meta_mut();
     meta.uid = prova::api::Uid::new(hours + 1);
-    meta.creation_timestamp = Some(made);
-    meta.deletion_timestamp = (value["leaving"] == true).then_some(made);
+    meta.creation_timestamp = Some(created);
+    meta.deletion_timestamp = (value["leaving"] == true).then_some(created);
     Ok(object)
 }

@@ -1,4 +1,4 @@
-//! `k8s/pod_security`: what a namespace demands of its pods, and in what a pod breaks it.
+//! `k8s/pod_security`: Pod Security Standards and namespace policies.
 
 use prova::api::pod_security::{
     NamespacePolicy, PodSecurityViolation, SecurityLevel, Standard, changes_images,
@@ -7,13 +7,12 @@ use prova::api::pod_security::{
 use prova::api::{Kind, Labels, Object, Pod, Resource};
 use serde_json::{Value, json};
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 
-/// The newest version that the server knows, where a case does not say.
-const NEWEST: u32 = 37;
+/// The server's minor version, unless the case sets one.
+const LATEST_MINOR: u32 = 37;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
         "check" => check(input, expect),
@@ -23,7 +22,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "update" => {
             let (now, before) = (pod(input["pod"].clone())?, pod(input["old"].clone())?);
             let (now, before) = (Pod::of(&now).ok_or("no pod")?, Pod::of(&before).ok_or("no pod")?);
-            same("significant", &json!(changes_images(now, before)), &expect["significant"])
+            check_eq("significant", &json!(changes_images(now, before)), &expect["significant"])
         }
         _ => case.unknown_kind(),
     }
@@ -41,45 +40,46 @@ fn labels(json: &Value) -> Result<Labels, String> {
     })
 }
 
-fn number(value: &Value, otherwise: u32) -> u32 {
-    value.as_u64().and_then(|own| own.try_into().ok()).unwrap_or(otherwise)
+fn number(value: &Value, default: u32) -> u32 {
+    value.as_u64().and_then(|raw| raw.try_into().ok()).unwrap_or(default)
 }
 
-fn found(input: &Value, pod: &Value, version: Option<u32>) -> Vec<PodSecurityViolation> {
+fn find_violations(input: &Value, pod: &Value, version: Option<u32>) -> Vec<PodSecurityViolation> {
     let level = match text_or(input, "level", "baseline") {
         "restricted" => SecurityLevel::Restricted,
         "privileged" => SecurityLevel::Privileged,
         _ => SecurityLevel::Baseline,
     };
-    violations(pod, Standard { level, version }, number(&input["newest"], NEWEST))
+    violations(pod, Standard { level, version }, number(&input["newest"], LATEST_MINOR))
 }
 
-/// One rule, as it was in a version.
+/// Runs one check at one version.
 fn check(input: &Value, expect: &Value) -> Result<(), String> {
-    let broken = found(input, &input["pod"], Some(number(&input["version"], NEWEST)));
-    let broken = broken.iter().find(|own| own.check == text_or(input, "check", ""));
-    same("allowed", &Some(broken.is_none()), &expect["allowed"].as_bool())?;
-    let reason = broken.map_or("", |own| own.reason);
-    same("reason", &reason, &text_or(expect, "reason", ""))?;
-    let detail = broken.map_or("", |own| own.detail.as_str());
-    same("detail", &detail, &text_or(expect, "detail", ""))
+    let broken =
+        find_violations(input, &input["pod"], Some(number(&input["version"], LATEST_MINOR)));
+    let broken = broken.iter().find(|violation| violation.check == text_or(input, "check", ""));
+    check_eq("allowed", &Some(broken.is_none()), &expect["allowed"].as_bool())?;
+    let reason = broken.map_or("", |violation| violation.reason);
+    check_eq("reason", &reason, &text_or(expect, "reason", ""))?;
+    let detail = broken.map_or("", |violation| violation.detail.as_str());
+    check_eq("detail", &detail, &text_or(expect, "detail", ""))
 }
 
 /// A whole standard, in each of its `versions` from the first to the last, or in the newest.
 fn standard(input: &Value, expect: &Value) -> Result<(), String> {
     let bounds = &input["versions"];
-    let versions = number(&bounds[0], NEWEST)..=number(&bounds[1], NEWEST);
+    let versions = number(&bounds[0], LATEST_MINOR)..=number(&bounds[1], LATEST_MINOR);
     let versions: Vec<Option<u32>> =
         if bounds.is_array() { versions.map(Some).collect() } else { vec![None] };
     let mut pod = input["pod"].clone();
     default_volume_sources(&mut pod);
     for version in versions {
-        let broken = found(input, &pod, version);
-        let reasons: Vec<&str> = broken.iter().map(|own| own.reason).collect();
-        let what = format!("allowed in {version:?}, {reasons:?}");
-        same(&what, &Some(broken.is_empty()), &expect["allowed"].as_bool())?;
+        let broken = find_violations(input, &pod, version);
+        let reasons: Vec<&str> = broken.iter().map(|violation| violation.reason).collect();
+        let label = format!("allowed in {version:?}, {reasons:?}");
+        check_eq(&label, &Some(broken.is_empty()), &expect["allowed"].as_bool())?;
         let reason = text_or(expect, "reason", "");
-        if !reasons.is_empty() && !reasons.iter().any(|own| own.contains(reason)) {
+        if !reasons.is_empty() && !reasons.iter().any(|text| text.contains(reason)) {
             return Err(format!("in {version:?}: got {reasons:?}, expected {reason:?}"));
         }
     }
@@ -90,41 +90,49 @@ fn policy(input: &Value, expect: &Value) -> Result<(), String> {
     let (policy, errors) = NamespacePolicy::read(&labels(&input["labels"])?);
     let NamespacePolicy { enforce, audit, warn } = policy;
     for (mode, standard) in [("enforce", enforce), ("audit", audit), ("warn", warn)] {
-        same(mode, &standard.to_string().as_str(), &text_or(expect, mode, "privileged:latest"))?;
+        check_eq(
+            mode,
+            &standard.to_string().as_str(),
+            &text_or(expect, mode, "privileged:latest"),
+        )?;
     }
-    same("valid", &Some(errors.is_empty()), &expect["valid"].as_bool())
+    check_eq("valid", &Some(errors.is_empty()), &expect["valid"].as_bool())
 }
 
-/// A namespace with new labels; its pods say themselves what is wrong with them.
+/// Checks a namespace label update. Each pod's violation comes from its `error` annotation.
 fn namespace(input: &Value, expect: &Value) -> Result<(), String> {
     let now = labels(&input["labels"])?;
     let before = input.get("old").map(labels).transpose()?;
     let errors = label_errors(&now, before.as_ref());
-    let error = errors.first().map_or("", |own| own.detail.as_str());
-    same("error", &error, &text_or(expect, "error", ""))?;
+    let error = errors.first().map_or("", |error| error.detail.as_str());
+    check_eq("error", &error, &text_or(expect, "error", ""))?;
     let now = NamespacePolicy::read(&now).0;
     let is_stricter =
         before.is_some_and(|old| now.is_stricter_than(&NamespacePolicy::read(&old).0));
-    let looks = errors.is_empty() && is_stricter;
-    same("looks at pods", &Some(looks), &expect["looks"].as_bool())?;
-    if !looks {
+    let checks_pods = errors.is_empty() && is_stricter;
+    check_eq("looks at pods", &Some(checks_pods), &expect["looks"].as_bool())?;
+    if !checks_pods {
         return Ok(());
     }
-    let objects: Vec<Object> =
-        input["pods"].as_array().into_iter().flatten().map(existing).collect::<Result<_, _>>()?;
-    let pods: Vec<&Pod> = objects.iter().filter_map(Pod::of).map(|own| &**own).collect();
+    let objects: Vec<Object> = input["pods"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .map(existing_pod)
+        .collect::<Result<_, _>>()?;
+    let pods: Vec<&Pod> = objects.iter().filter_map(Pod::of).map(|pod| &**pod).collect();
     let bound = usize::try_from(number(&input["bound"], 3_000)).map_err(|e| e.to_string())?;
     let reasons = |pod: &Pod| {
         pod.metadata.annotations.get("error").map(ToString::to_string).unwrap_or_default()
     };
-    let said = existing_pod_warnings(("test", now.enforce), &pods, bound, reasons);
-    same("warnings", &json!(said), &expect["warnings"])
+    let messages = existing_pod_warnings(("test", now.enforce), &pods, bound, reasons);
+    check_eq("warnings", &json!(messages), &expect["warnings"])
 }
 
-/// `[name, what is wrong, the number of its controller?]`.
-fn existing(own: &Value) -> Result<Object, String> {
-    let mut json = json!({"metadata": {"name": own[0], "annotations": {"error": own[1]}}});
-    if let Some(number) = own[2].as_u64() {
+/// Parses `[name, violation, controller number?]`.
+fn existing_pod(raw: &Value) -> Result<Object, String> {
+    let mut json = json!({"metadata": {"name": raw[0], "annotations": {"error": raw[1]}}});
+    if let Some(number) = raw[2].as_u64() {
         let uid = format!("00000000-0000-0000-0000-{number:012}");
         json["metadata"]["ownerReferences"] = json!([{"apiVersion": "apps/v1", "kind": "ReplicaSet",
             "name": "r", "uid": uid, "controller": true}]);

@@ -1,4 +1,4 @@
-//! `k8s/preemption`: who must go for a more important pod, and from which node.
+//! `k8s/preemption`: selection of victims and candidate nodes.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,45 +14,49 @@ use prova::scheduler::preemption::{
 };
 use serde_json::{Value, json};
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    let mut snapshot = stage(input)?;
-    let found = find(input, &mut snapshot)?;
+    let mut snapshot = build_snapshot(input)?;
+    let found = find_candidates(input, &mut snapshot)?;
     let name = |candidate: &Candidate| snapshot.node(candidate.node).name.to_string();
     match case.kind() {
         "custom_ordering" if expect["victims"].is_array() => {
-            let victims = found.iter().flat_map(|it| &it.victims);
+            let victims = found.iter().flat_map(|candidate| &candidate.victims);
             let got: Vec<Str> = victims.map(|info| info.pod.metadata.name.clone()).collect();
-            same("victims", &got, &fixtures::list(&expect["victims"]).map(fixtures::text).collect())
+            check_eq(
+                "victims",
+                &got,
+                &fixtures::list(&expect["victims"]).map(fixtures::text).collect(),
+            )
         }
         "dry_run" | "custom_eligibility" | "custom_ordering" => {
             let got: BTreeMap<String, BTreeSet<String>> = found
                 .iter()
-                .map(|it| {
-                    let victims = it.victims.iter().map(|info| info.pod.metadata.name.to_string());
-                    (name(it), victims.collect())
+                .map(|candidate| {
+                    let victims =
+                        candidate.victims.iter().map(|info| info.pod.metadata.name.to_string());
+                    (name(candidate), victims.collect())
                 })
                 .collect();
-            let wanted = fixtures::pairs(&expect["candidates"]).map(|(node, victims)| {
+            let expected = fixtures::pairs(&expect["candidates"]).map(|(node, victims)| {
                 (
                     node.clone(),
-                    fixtures::list(victims).map(|it| fixtures::text(it).to_string()).collect(),
+                    fixtures::list(victims).map(|raw| fixtures::text(raw).to_string()).collect(),
                 )
             });
-            same("candidates", &got, &wanted.collect())?;
+            check_eq("candidates", &got, &expected.collect())?;
             for (node, count) in fixtures::pairs(&expect["pdb_violations"]) {
-                let candidate = found.iter().find(|it| name(it) == *node);
-                let got = candidate.map(|it| it.violations as u64);
-                same("pdb_violations", &got, &count.as_u64())?;
+                let candidate = found.iter().find(|candidate| name(candidate) == *node);
+                let got = candidate.map(|candidate| candidate.violations as u64);
+                check_eq("pdb_violations", &got, &count.as_u64())?;
             }
             Ok(())
         }
         "select" => {
-            let chosen = best(found.clone()).map(|it| name(&it)).unwrap_or_default();
+            let chosen = best(found.clone()).map(|candidate| name(&candidate)).unwrap_or_default();
             let any = fixtures::list(&expect["node_any_of"]).any(|node| *node == *chosen);
             if any { Ok(()) } else { Err(format!("chosen: {chosen}")) }
         }
@@ -60,7 +64,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
     }
 }
 
-fn stage(input: &Value) -> Result<Snapshot, String> {
+fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
     let (mut nodes, mut pods) = (Vec::new(), Vec::new());
     for (name, on_node) in fixtures::pairs(&input["nodes"]) {
         let labels = fixtures::labels(&input["node_labels"][name]);
@@ -70,80 +74,80 @@ fn stage(input: &Value) -> Result<Snapshot, String> {
         node.status.allocatable =
             fixtures::resources(&json!({"cpu": "500m", "memory": "500", "pods": 1000}))?;
         nodes.push(node);
-        for written in fixtures::list(on_node) {
-            pods.push(pod(written, name, pods.len() as u64 + 2)?);
+        for raw in fixtures::list(on_node) {
+            pods.push(pod(raw, name, pods.len() as u64 + 2)?);
         }
     }
     Ok(fixtures::snapshot(nodes, pods))
 }
 
-/// Terms against neighbours, each `{topologyKey, sel}` or `{key, selector: {matchExists}}`.
-fn against(written: &Value) -> Vec<Value> {
-    let one = |term: &Value| {
+/// Each term is `{topologyKey, sel}` or `{key, selector: {matchExists}}`.
+fn anti_affinity_terms(raw: &Value) -> Vec<Value> {
+    let convert = |term: &Value| {
         let first = |names: &[&str]| {
             let parts = [term, &term["selector"]];
-            let mut found = parts.iter().flat_map(|it| names.iter().map(|name| &it[*name]));
-            found.find(|it| it.is_string()).cloned().unwrap_or_default()
+            let mut found = parts.iter().flat_map(|raw| names.iter().map(|name| &raw[*name]));
+            found.find(|raw| raw.is_string()).cloned().unwrap_or_default()
         };
-        let mut wanted: Vec<Value> = fixtures::list(&term["sel"])
-            .map(|it| json!({"key": it[0], "operator": it[1], "values": it[2]}))
+        let mut expressions: Vec<Value> = fixtures::list(&term["sel"])
+            .map(|raw| json!({"key": raw[0], "operator": raw[1], "values": raw[2]}))
             .collect();
-        if wanted.is_empty() {
+        if expressions.is_empty() {
             let label = first(&["matchExists", "labelExists", "exists", "label"]);
-            wanted.push(json!({"key": label, "operator": "Exists"}));
+            expressions.push(json!({"key": label, "operator": "Exists"}));
         }
         json!({"topologyKey": first(&["topologyKey", "topology_key", "key"]),
-            "labelSelector": {"matchExpressions": wanted}})
+            "labelSelector": {"matchExpressions": expressions}})
     };
-    match written {
-        Value::Array(terms) => terms.iter().map(one).collect(),
-        Value::Object(_) => vec![one(written)],
+    match raw {
+        Value::Array(terms) => terms.iter().map(convert).collect(),
+        Value::Object(_) => vec![convert(raw)],
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => Vec::new(),
     }
 }
 
 /// A pod out of `[name, priority, cpu_m, memory, {start?, labels?, antiAffinity?}]`.
-fn pod(written: &Value, node: &str, uid: u64) -> Result<Pod, String> {
+fn pod(raw: &Value, node: &str, uid: u64) -> Result<Pod, String> {
     let requests = json!({
-        "cpu": format!("{}m", fixtures::number(&written[2])?),
-        "memory": fixtures::number(&written[3])?.to_string(),
+        "cpu": format!("{}m", fixtures::number(&raw[2])?),
+        "memory": fixtures::number(&raw[3])?.to_string(),
     });
-    let labels = written[4].get("labels").cloned().unwrap_or_else(|| json!({}));
+    let labels = raw[4].get("labels").cloned().unwrap_or_else(|| json!({}));
     let json = json!({
-        "metadata": {"name": written[0], "namespace": "default", "labels": labels},
-        "spec": {"nodeName": node, "priority": written[1], "affinity": {"podAntiAffinity": {
+        "metadata": {"name": raw[0], "namespace": "default", "labels": labels},
+        "spec": {"nodeName": node, "priority": raw[1], "affinity": {"podAntiAffinity": {
                 "requiredDuringSchedulingIgnoredDuringExecution":
-                    against(&written[4]["antiAffinity"])}},
+                    anti_affinity_terms(&raw[4]["antiAffinity"])}},
             "containers": [{"name": "c", "resources": {"requests": requests}}]},
     });
     let object = Object::from_json(Kind::Pod, json).map_err(|e| e.to_string())?;
     let mut pod = Pod::clone(Pod::of(&object).ok_or("no pod")?);
     pod.metadata.uid = Uid::new(uid);
-    let start = written[4].get("start").and_then(Value::as_u64);
+    let start = raw[4].get("start").and_then(Value::as_u64);
     pod.status.start_time = start.map(|start| Time(SimTime::from_secs(start)));
     Ok(pod)
 }
 
-fn find(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candidate>, String> {
+fn find_candidates(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candidate>, String> {
     let mut preemptor = pod(&input["preemptor"], "", 1)?;
-    let constraint = |it: &Value| {
-        json!({"maxSkew": it["maxSkew"], "topologyKey": it["key"], "whenUnsatisfiable": it["when"],
+    let constraint = |raw: &Value| {
+        json!({"maxSkew": raw["maxSkew"], "topologyKey": raw["key"], "whenUnsatisfiable": raw["when"],
             "labelSelector": {"matchExpressions": [
-                {"key": it["selector"]["matchExists"], "operator": "Exists"}]}})
+                {"key": raw["selector"]["matchExists"], "operator": "Exists"}]}})
     };
     let constraints: Vec<Value> = fixtures::list(&input["constraints"]).map(constraint).collect();
     preemptor.spec.topology_spread_constraints =
         serde_json::from_value(json!(constraints)).map_err(|e| e.to_string())?;
-    let preemptor = fixtures::info(preemptor);
-    let budget = |it: &Value| -> Result<Arc<PodDisruptionBudget>, String> {
-        let disrupted = fixtures::list(&it["disrupted_pods"]);
+    let preemptor = fixtures::pod_info(preemptor);
+    let budget = |raw: &Value| -> Result<Arc<PodDisruptionBudget>, String> {
+        let disrupted = fixtures::list(&raw["disrupted_pods"]);
         let disrupted: serde_json::Map<String, Value> = disrupted
             .map(|name| (fixtures::text(name).to_string(), "2026-01-01T00:00:00Z".into()))
             .collect();
         let json = json!({
             "metadata": {"name": "b", "namespace": "default"},
-            "spec": {"selector": {"matchLabels": it["selector"]}},
-            "status": {"disruptionsAllowed": it["disruptions_allowed"], "disruptedPods": disrupted},
+            "spec": {"selector": {"matchLabels": raw["selector"]}},
+            "status": {"disruptionsAllowed": raw["disruptions_allowed"], "disruptedPods": disrupted},
         });
         let object =
             Object::from_json(Kind::PodDisruptionBudget, json).map_err(|e| e.to_string())?;
@@ -153,9 +157,9 @@ fn find(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candidate>, String
     let budgets: Vec<_> = budgets.iter().collect();
     let mut nodes: Vec<NodeId> = snapshot.order().to_vec();
     nodes.sort_by_key(|node| snapshot.node(*node).name.clone());
-    let argument = |name: &str, otherwise: u64| {
+    let argument = |name: &str, default: u64| {
         let given = input["args"].get(name).and_then(Value::as_u64);
-        usize::try_from(given.unwrap_or(otherwise)).unwrap_or(usize::MAX)
+        usize::try_from(given.unwrap_or(default)).unwrap_or(usize::MAX)
     };
     let (percentage, absolute) =
         (argument("minCandidateNodesPercentage", 10), argument("minCandidateNodesAbsolute", 100));
@@ -170,19 +174,19 @@ fn find(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candidate>, String
     Ok(candidates((&profile, &preemptor), snapshot, all, &budgets, &rules))
 }
 
-/// Who of two pods is the more important one; the rule is in words where a case has one of its own.
+/// Returns the comparator for pod importance. Cases describe custom rules in prose.
 fn order(rule: &str) -> fn(&Pod, &Pod) -> Ordering {
-    let speaks_of = |words: &[&str]| words.iter().any(|word| rule.contains(word));
-    if speaks_of(&["name", "alphabet"]) {
-        |one, other| one.metadata.name.cmp(&other.metadata.name)
-    } else if speaks_of(&["start", "old", "new"]) {
-        |one, other| one.status.start_time.cmp(&other.status.start_time)
+    let mentions = |words: &[&str]| words.iter().any(|word| rule.contains(word));
+    if mentions(&["name", "alphabet"]) {
+        |a, b| a.metadata.name.cmp(&b.metadata.name)
+    } else if mentions(&["start", "old", "new"]) {
+        |a, b| a.status.start_time.cmp(&b.status.start_time)
     } else {
         by_importance
     }
 }
 
-/// Whether a pod may be a victim; the rule is in words where a case has one of its own.
+/// Whether a pod may be a victim. Cases describe custom rules in prose.
 fn is_eligible(rule: &str, preemptor: &Pod, victim: &Pod) -> bool {
     let label = !rule.contains("label preemptible=yes")
         || victim.metadata.labels.get("preemptible").is_some_and(|value| value == "yes");

@@ -3,10 +3,9 @@
 use prova::api::{Kind, Object, Time};
 use serde_json::{Value, json};
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let name = text_or(input, "kind", "");
     let kind = Kind::ALL.into_iter().find(|kind| kind.name() == name);
@@ -14,17 +13,18 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
     let headings = kind.columns();
     match case.kind() {
         "columns" => {
-            let own: Vec<Value> = headings.iter().map(|own| json!([own.name, own.wide])).collect();
-            same("columns", &Value::Array(own), &expect["columns"])
+            let columns: Vec<Value> =
+                headings.iter().map(|column| json!([column.name, column.wide])).collect();
+            check_eq("columns", &Value::Array(columns), &expect["columns"])
         }
         "row" => {
             let now = Time::parse(text_or(input, "now", "")).ok_or("no moment `now`")?;
             let object = Object::from_json(kind, input["object"].clone());
             let cells = object.map_err(|error| error.to_string())?.cells(now);
-            for (heading, wanted) in expect.as_object().into_iter().flatten() {
-                let place = headings.iter().position(|own| own.name == heading.as_str());
-                let cell = place.and_then(|place| cells.get(place)).map(String::as_str);
-                same(heading, &cell, &wanted.as_str())?;
+            for (heading, expected) in expect.as_object().into_iter().flatten() {
+                let index = headings.iter().position(|column| column.name == heading.as_str());
+                let cell = index.and_then(|index| cells.get(index)).map(String::as_str);
+                check_eq(heading, &cell, &expected.as_str())?;
             }
             Ok(())
         }

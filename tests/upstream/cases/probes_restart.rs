@@ -14,18 +14,17 @@ use prova::kubelet::{
 use prova::wire::cri::{ProbeKind, RunState};
 use serde_json::{Value, json};
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
-        "phase" => phase(input, expect),
-        "should_restart" => restart(input, expect),
+        "phase" => check_phase(input, expect),
+        "should_restart" => check_should_restart(input, expect),
         "container_lost" => container_lost(input, expect),
-        "backoff" => backoff(input, expect),
-        "requeue_delay" => requeue(input, expect),
-        "probe" => probe(input, expect),
+        "backoff" => check_backoff(input, expect),
+        "requeue_delay" => check_requeue_delay(input, expect),
+        "probe" => check_probe_thresholds(input, expect),
         _ => case.unknown_kind(),
     }
 }
@@ -39,7 +38,7 @@ fn policy(input: &Value) -> Result<RestartPolicy, String> {
     }
 }
 
-fn ended(code: i32) -> ContainerState {
+fn terminated_state(code: i32) -> ContainerState {
     let end = ContainerStateTerminated { exit_code: code, ..Default::default() };
     ContainerState { terminated: Some(Box::new(end)), ..Default::default() }
 }
@@ -54,17 +53,17 @@ fn waiting() -> ContainerState {
     ContainerState { waiting, ..Default::default() }
 }
 
-/// The status that a word of the file stands for; none for "none".
+/// Builds the status for a state name in the case file; `None` for "none".
 fn status(name: &str, word: &str) -> Result<Option<ContainerStatus>, String> {
     let (state, last_state, started) = match word {
         "none" => return Ok(None),
         "running" => (running(), ContainerState::default(), None),
         "started" => (running(), ContainerState::default(), Some(true)),
-        "stopped" | "succeeded" => (ended(0), ContainerState::default(), None),
-        "failed" => (ended(-1), ContainerState::default(), None),
+        "stopped" | "succeeded" => (terminated_state(0), ContainerState::default(), None),
+        "failed" => (terminated_state(-1), ContainerState::default(), None),
         "waiting" => (waiting(), ContainerState::default(), None),
-        "waiting_after_ok" => (waiting(), ended(0), None),
-        "waiting_after_fail" => (waiting(), ended(-1), None),
+        "waiting_after_ok" => (waiting(), terminated_state(0), None),
+        "waiting_after_fail" => (waiting(), terminated_state(-1), None),
         other => return Err(format!("unknown state {other}")),
     };
     let name = name.into();
@@ -75,7 +74,7 @@ fn status(name: &str, word: &str) -> Result<Option<ContainerStatus>, String> {
 fn containers(list: &Value) -> Result<(Vec<Container>, Few<ContainerStatus>), String> {
     let (mut specs, mut statuses) = (Vec::new(), Vec::new());
     for row in list.as_array().map_or(&[][..], Vec::as_slice) {
-        let word = |place: usize| row.get(place).and_then(Value::as_str);
+        let word = |index: usize| row.get(index).and_then(Value::as_str);
         let (Some(name), Some(state)) = (word(0), word(1)) else {
             return Err(format!("not a container: {row}"));
         };
@@ -90,7 +89,7 @@ fn containers(list: &Value) -> Result<(Vec<Container>, Few<ContainerStatus>), St
     Ok((specs, statuses.into()))
 }
 
-fn phase(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_phase(input: &Value, expect: &Value) -> Result<(), String> {
     let (init, init_container_statuses) = containers(&input["init"])?;
     let (main, container_statuses) = containers(&input["containers"])?;
     let spec = PodSpec {
@@ -110,16 +109,16 @@ fn phase(input: &Value, expect: &Value) -> Result<(), String> {
         "Failed" => PodPhase::Failed,
         other => return Err(format!("unknown phase {other}")),
     };
-    same("phase", &got, &want)
+    check_eq("phase", &got, &want)
 }
 
 /// The newest run of a history such as `["running", "exited 2"]`.
-fn newest(history: &Value) -> Result<LastRun, String> {
+fn latest_run(history: &Value) -> Result<LastRun, String> {
     let Some(first) = history.get(0).and_then(Value::as_str) else { return Ok(LastRun::Never) };
-    run_named(first)
+    parse_run(first)
 }
 
-fn run_named(word: &str) -> Result<LastRun, String> {
+fn parse_run(word: &str) -> Result<LastRun, String> {
     let zero = SimTime::ZERO;
     Ok(match word {
         "unknown" => LastRun::Unknown,
@@ -133,8 +132,8 @@ fn run_named(word: &str) -> Result<LastRun, String> {
     })
 }
 
-fn restart(input: &Value, expect: &Value) -> Result<(), String> {
-    let newest = newest(&input["history_newest_first"])?;
+fn check_should_restart(input: &Value, expect: &Value) -> Result<(), String> {
+    let newest = latest_run(&input["history_newest_first"])?;
     let deleting = input["pod_deleting"].as_bool().unwrap_or(false);
     for (name, policy) in [
         ("Never", RestartPolicy::Never),
@@ -142,7 +141,7 @@ fn restart(input: &Value, expect: &Value) -> Result<(), String> {
         ("Always", RestartPolicy::Always),
     ] {
         if let Some(want) = expect.get(name).and_then(Value::as_bool) {
-            same(name, &should_restart(newest, policy, deleting), &want)?;
+            check_eq(name, &should_restart(newest, policy, deleting), &want)?;
         }
     }
     Ok(())
@@ -155,7 +154,7 @@ fn container_lost(input: &Value, expect: &Value) -> Result<(), String> {
         None => None,
     };
     let newest = match input["runtime_status"].as_str() {
-        Some(word) => run_named(word)?,
+        Some(word) => parse_run(word)?,
         None => LastRun::Never,
     };
     let known = ObservedContainer { newest, ..Default::default() };
@@ -175,18 +174,22 @@ fn container_lost(input: &Value, expect: &Value) -> Result<(), String> {
         (None, None, Some(end)) => ("terminated", end.reason.as_str()),
         (None, None, None) => ("unset", ""),
     };
-    same("state", &state, &text_or(expect, "state", state))?;
-    same("reason", &reason, &text_or(expect, "reason", reason))?;
+    check_eq("state", &state, &text_or(expect, "state", state))?;
+    check_eq("reason", &reason, &text_or(expect, "reason", reason))?;
     if let Some(code) = expect["exitCode"].as_i64() {
-        same("exitCode", &terminated.as_ref().map(|end| i64::from(end.exit_code)), &Some(code))?;
+        check_eq(
+            "exitCode",
+            &terminated.as_ref().map(|end| i64::from(end.exit_code)),
+            &Some(code),
+        )?;
     }
     if let Some(last) = expect.get("last_termination") {
-        let shown = |end: &ContainerStateTerminated| json!({"reason": end.reason, "exitCode": end.exit_code});
-        let end = got.last_state.terminated.as_deref().map_or(Value::Null, shown);
-        same("last_termination", &end, last)?;
+        let to_json = |end: &ContainerStateTerminated| json!({"reason": end.reason, "exitCode": end.exit_code});
+        let end = got.last_state.terminated.as_deref().map_or(Value::Null, to_json);
+        check_eq("last_termination", &end, last)?;
     }
     match expect["restartCount"].as_i64() {
-        Some(count) => same("restartCount", &i64::from(got.restart_count), &count),
+        Some(count) => check_eq("restartCount", &i64::from(got.restart_count), &count),
         None => Ok(()),
     }
 }
@@ -195,7 +198,7 @@ fn secs(value: &Value) -> Option<Span> {
     value.as_u64().map(Span::secs)
 }
 
-fn backoff(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_backoff(input: &Value, expect: &Value) -> Result<(), String> {
     let (initial, max) = (secs(&input["initial_s"]), secs(&input["max_s"]));
     let (Some(initial), Some(max)) = (initial, max) else { return Err("no limits".to_owned()) };
     let mut back_off = BackOff::new(initial, max);
@@ -208,7 +211,7 @@ fn backoff(input: &Value, expect: &Value) -> Result<(), String> {
             back_off.next(key, now, now);
             now += Span::secs(1);
         }
-        same("delays_s", &json!(delays), &expect["delays_s"])?;
+        check_eq("delays_s", &json!(delays), &expect["delays_s"])?;
     }
     for _ in 0..input["failures"].as_u64().unwrap_or(0) {
         back_off.next(key, now, now);
@@ -222,16 +225,16 @@ fn backoff(input: &Value, expect: &Value) -> Result<(), String> {
         now = now.saturating_sub(Span::secs(1)) + idle;
         let next = back_off.next(key, now, now);
         if let Some(want) = secs(&expect["next_delay_s"]) {
-            same("next_delay_s", &next, &want)?;
+            check_eq("next_delay_s", &next, &want)?;
         }
     }
     match expect["entry_kept"].as_bool() {
-        Some(kept) => same("entry_kept", &back_off.contains(&key), &kept),
+        Some(kept) => check_eq("entry_kept", &back_off.contains(&key), &kept),
         None => Ok(()),
     }
 }
 
-fn requeue(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_requeue_delay(input: &Value, expect: &Value) -> Result<(), String> {
     let millis = |field: &str| input[field].as_u64().map(Span::millis);
     let (Some(base), Some(max)) = (millis("base_ms"), millis("max_ms")) else {
         return Err("no limits".to_owned());
@@ -241,36 +244,36 @@ fn requeue(input: &Value, expect: &Value) -> Result<(), String> {
     let delay = |failures: u32| requeue_delay(base, max, failures).as_millis();
     let delays: Vec<u64> = (0..failures).map(delay).collect();
     if let Some(want) = expect.get("delays_ms") {
-        same("delays_ms", &json!(delays), want)?;
+        check_eq("delays_ms", &json!(delays), want)?;
     }
     if let Some(want) = expect.get("last_delay_ms") {
-        same("last_delay_ms", &json!(delays.last()), want)?;
+        check_eq("last_delay_ms", &json!(delays.last()), want)?;
     }
     if let Some(want) = expect["requeues"].as_u64() {
-        same("requeues", &u64::from(failures), &want)?;
+        check_eq("requeues", &u64::from(failures), &want)?;
     }
     match expect.get("after_forget") {
         Some(want) => {
             let got = json!({"requeues": 0, "next_delay_ms": delay(0)});
-            same("after_forget", &got, want)
+            check_eq("after_forget", &got, want)
         }
         None => Ok(()),
     }
 }
 
-/// `{type, successThreshold, failureThreshold, results: [bool | "success" | "failure"]}`; the
-/// expectation lists the result after each answer, or the last one. Before enough answers came, the
-/// result of a startup probe may also be called `unknown`, as the kubelet calls it.
-fn probe(input: &Value, expect: &Value) -> Result<(), String> {
+/// `{type, successThreshold, failureThreshold, results: [bool | "success" | "failure"]}`. The expectation
+/// lists the result after each probe, or only the last. Before a threshold is reached, a startup probe's
+/// result may also be `unknown`, as in the kubelet.
+fn check_probe_thresholds(input: &Value, expect: &Value) -> Result<(), String> {
     let kind = match text_or(input, "type", "readiness") {
         "readiness" => ProbeKind::Readiness,
         "liveness" => ProbeKind::Liveness,
         "startup" => ProbeKind::Startup,
         other => return Err(format!("unknown probe {other}")),
     };
-    let number = |field: &str, otherwise: i32| {
-        let given = input[field].as_i64().and_then(|count| i32::try_from(count).ok());
-        given.unwrap_or(otherwise)
+    let number = |field: &str, default: i32| {
+        let value = input[field].as_i64().and_then(|count| i32::try_from(count).ok());
+        value.unwrap_or(default)
     };
     let probe = Probe {
         success_threshold: number("successThreshold", 1),
@@ -292,7 +295,7 @@ fn probe(input: &Value, expect: &Value) -> Result<(), String> {
     let exact: Vec<&str> = words
         .iter()
         .zip(&decided)
-        .map(|(word, it)| if unknown(it) { "unknown" } else { word })
+        .map(|(word, is_decided)| if unknown(is_decided) { "unknown" } else { word })
         .collect();
     let forms = [
         json!(results),
@@ -302,8 +305,8 @@ fn probe(input: &Value, expect: &Value) -> Result<(), String> {
         json!(words.last()),
         json!(exact.last()),
     ];
-    let wanted =
+    let expected =
         ["results", "states", "result", "state"].iter().find_map(|field| expect.get(field));
-    let wanted = wanted.ok_or("no known expectation")?;
-    if forms.contains(wanted) { Ok(()) } else { same("results", &forms[1], wanted) }
+    let expected = expected.ok_or("no known expectation")?;
+    if forms.contains(expected) { Ok(()) } else { check_eq("results", &forms[1], expected) }
 }

@@ -4,13 +4,12 @@ use prova::api::Quantity;
 use prova::api::quantity::{Format, QuantityParts};
 use serde_json::Value;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
-        "parse" => parse(text_or(input, "text", ""), expect),
+        "parse" => check_parse(text_or(input, "text", ""), expect),
         "split" => {
             let parts =
                 QuantityParts::split(text_or(input, "text", "")).map_err(|e| e.to_string())?;
@@ -18,48 +17,51 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                 "positive": parts.positive, "integer": parts.integer,
                 "fraction": parts.fraction, "suffix": parts.suffix,
             });
-            same("parts", &got, expect)
+            check_eq("parts", &got, expect)
         }
         "emit" => {
-            let quantity = read(text_or(input, "text", ""))?;
-            same("text", &quantity.to_string().as_str(), &text_or(expect, "canonical", ""))
+            let quantity = parse_quantity(text_or(input, "text", ""))?;
+            check_eq("text", &quantity.to_string().as_str(), &text_or(expect, "canonical", ""))
         }
         "format" => {
-            let quantity = valued(input)?;
-            same("text", &quantity.to_string().as_str(), &text_or(expect, "canonical", ""))?;
+            let quantity = parse_with_format(input)?;
+            check_eq("text", &quantity.to_string().as_str(), &text_or(expect, "canonical", ""))?;
             match expect.get("alternate_equal").and_then(Value::as_str) {
-                Some(alternate) => same("alternate", &read(alternate)?, &quantity),
+                Some(alternate) => check_eq("alternate", &parse_quantity(alternate)?, &quantity),
                 None => Ok(()),
             }
         }
         "round_up" => {
-            let mut quantity = read(text_or(input, "text", ""))?;
+            let mut quantity = parse_quantity(text_or(input, "text", ""))?;
             let exact = quantity.round_up(number(input, "scale"));
-            same("exact", &Some(exact), &expect["exact"].as_bool())?;
-            same("value", &decimal(quantity), &text_or(expect, "value", "").to_owned())
+            check_eq("exact", &Some(exact), &expect["exact"].as_bool())?;
+            check_eq("value", &decimal(quantity), &text_or(expect, "value", "").to_owned())
         }
         "cmp" => {
-            let (a, b) = (read(text_or(input, "a", ""))?, read(text_or(input, "b", ""))?);
-            same("order", &(a.cmp(&b) as i32), &number(expect, "cmp"))
+            let (a, b) = (
+                parse_quantity(text_or(input, "a", ""))?,
+                parse_quantity(text_or(input, "b", ""))?,
+            );
+            check_eq("order", &(a.cmp(&b) as i32), &number(expect, "cmp"))
         }
         "scaled_value" => {
-            let one = read(&format!("1e{}", number(input, "one_at_power")))?;
+            let one = parse_quantity(&format!("1e{}", number(input, "one_at_power")))?;
             let got = one.scaled_value(number(input, "read_at_power"));
-            same("value", &Some(got), &expect["value"].as_i64())
+            check_eq("value", &Some(got), &expect["value"].as_i64())
         }
         "add" | "sub" => {
-            let (a, b) = (valued(&input["a"])?, valued(&input["b"])?);
+            let (a, b) = (parse_with_format(&input["a"])?, parse_with_format(&input["b"])?);
             let got = if case.kind() == "add" { a.plus(b) } else { a.minus(b) };
-            let want = valued(&expect["result"])?;
-            same("value", &got, &want)?;
-            same("format", &got.format, &want.format)
+            let want = parse_with_format(&expect["result"])?;
+            check_eq("value", &got, &want)?;
+            check_eq("format", &got.format, &want.format)
         }
         _ => case.unknown_kind(),
     }
 }
 
-/// A text, and the same with either sign.
-fn parse(text: &str, expect: &Value) -> Result<(), String> {
+/// Checks `text` as is and with either sign.
+fn check_parse(text: &str, expect: &Value) -> Result<(), String> {
     if expect["error"].as_bool() == Some(true) {
         return match text.parse::<Quantity>() {
             Ok(quantity) => Err(format!("{text:?} was read as {quantity}")),
@@ -68,9 +70,9 @@ fn parse(text: &str, expect: &Value) -> Result<(), String> {
     }
     let (value, format) = (text_or(expect, "value", ""), text_or(expect, "format", ""));
     let check = |text: &str, value: &str| {
-        let quantity = read(text)?;
-        same("value", &decimal(quantity).as_str(), &value)?;
-        same("format", &format!("{:?}", quantity.format).as_str(), &format)
+        let quantity = parse_quantity(text)?;
+        check_eq("value", &decimal(quantity).as_str(), &value)?;
+        check_eq("format", &format!("{:?}", quantity.format).as_str(), &format)
     };
     check(text, value)?;
     if !text.starts_with(['-', '+']) {
@@ -81,13 +83,12 @@ fn parse(text: &str, expect: &Value) -> Result<(), String> {
     Ok(())
 }
 
-fn read(text: &str) -> Result<Quantity, String> {
-    text.parse::<Quantity>().map_err(|why| format!("{text:?}: {why}"))
+fn parse_quantity(text: &str) -> Result<Quantity, String> {
+    text.parse::<Quantity>().map_err(|error| format!("{text:?}: {error}"))
 }
 
-/// A value as the cases write it, with its format.
-fn valued(value: &Value) -> Result<Quantity, String> {
-    let mut quantity = read(text_or(value, "value", ""))?;
+fn parse_with_format(value: &Value) -> Result<Quantity, String> {
+    let mut quantity = parse_quantity(text_or(value, "value", ""))?;
     quantity.format = match text_or(value, "format", "") {
         "DecimalSI" => Format::DecimalSI,
         "BinarySI" => Format::BinarySI,

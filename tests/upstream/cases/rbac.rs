@@ -1,23 +1,22 @@
-//! `k8s/rbac`: what rules allow, whom bindings mean, and which rules cover others.
+//! `k8s/rbac`: rule matching, authorization through bindings, and rule coverage.
 
 use prova::api::rbac::{PolicyRule, RbacPolicy, RbacUser, RequestTarget, uncovered_rules};
 use prova::api::{Kind, Object, Str};
 use serde_json::{Value, json};
 
-use super::case::{Case, same};
+use super::case::{ConformanceCase, check_eq};
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     match case.kind() {
         "rule_match" => rule_match(case),
         "authorize" => authorize(case),
-        "covers" => covers(case),
+        "covers" => check_covers(case),
         _ => case.unknown_kind(),
     }
 }
 
 fn read<T: for<'de> serde::Deserialize<'de>>(value: &Value) -> Result<T, String> {
-    T::deserialize(value).map_err(|why| why.to_string())
+    T::deserialize(value).map_err(|error| error.to_string())
 }
 
 fn target(request: &Value) -> RequestTarget<'_> {
@@ -33,32 +32,32 @@ fn target(request: &Value) -> RequestTarget<'_> {
     }
 }
 
-fn rule_match(case: &Case) -> Result<(), String> {
+fn rule_match(case: &ConformanceCase) -> Result<(), String> {
     let rule: PolicyRule = read(&case.input()["rule"])?;
     let requests = case.input()["requests"].as_array().ok_or("no requests")?;
     let verb = |request: &Value| request["verb"].as_str().unwrap_or_default().to_owned();
     let allowed: Vec<bool> =
-        requests.iter().map(|one| rule.allows(&verb(one), target(one))).collect();
-    same("allow", &allowed, &read(&case.expect()["allow"])?)
+        requests.iter().map(|request| rule.allows(&verb(request), target(request))).collect();
+    check_eq("allow", &allowed, &read(&case.expect()["allow"])?)
 }
 
-fn covers(case: &Case) -> Result<(), String> {
+fn check_covers(case: &ConformanceCase) -> Result<(), String> {
     let rules = |field: &str| read::<Vec<PolicyRule>>(&case.input()[field]);
     let left = uncovered_rules(&rules("owner")?, &rules("servant")?);
-    same("covered", &Some(left.is_empty()), &case.expect()["covered"].as_bool())?;
-    same("uncovered", &left, &read(&case.expect()["uncovered"])?)
+    check_eq("covered", &Some(left.is_empty()), &case.expect()["covered"].as_bool())?;
+    check_eq("uncovered", &left, &read(&case.expect()["uncovered"])?)
 }
 
-fn authorize(case: &Case) -> Result<(), String> {
+fn authorize(case: &ConformanceCase) -> Result<(), String> {
     let mut objects = Vec::new();
-    // Some are called as roles that every cluster has, and are not those.
-    let own = |name: &str| format!("case:{name}");
-    let made = |kind, json| Object::from_json(kind, json).map_err(|why| why.to_string());
+    // Prefix the names, because some collide with built-in roles.
+    let prefixed = |name: &str| format!("case:{name}");
+    let parse = |kind, json| Object::from_json(kind, json).map_err(|error| error.to_string());
     for (name, rules) in case.input()["clusterRoles"].as_object().ok_or("no roles")? {
-        let role = json!({"metadata": {"name": own(name)}, "rules": rules});
-        objects.push(made(Kind::ClusterRole, role)?);
+        let role = json!({"metadata": {"name": prefixed(name)}, "rules": rules});
+        objects.push(parse(Kind::ClusterRole, role)?);
     }
-    for (place, binding) in case.input()["bindings"].as_array().into_iter().flatten().enumerate() {
+    for (index, binding) in case.input()["bindings"].as_array().into_iter().flatten().enumerate() {
         let subjects: Vec<Value> = read::<Vec<String>>(&binding["subjects"])?
             .iter()
             .filter_map(|subject| subject.split_once(':'))
@@ -67,11 +66,11 @@ fn authorize(case: &Case) -> Result<(), String> {
         let namespace = binding["namespace"].as_str().unwrap_or_default();
         let kind = if namespace.is_empty() { Kind::ClusterRoleBinding } else { Kind::RoleBinding };
         let binding = json!({
-            "metadata": {"name": format!("b{place}"), "namespace": namespace},
-            "roleRef": {"kind": "ClusterRole", "name": own(binding["clusterRole"].as_str().unwrap_or_default())},
+            "metadata": {"name": format!("b{index}"), "namespace": namespace},
+            "roleRef": {"kind": "ClusterRole", "name": prefixed(binding["clusterRole"].as_str().unwrap_or_default())},
             "subjects": subjects,
         });
-        objects.push(made(kind, binding)?);
+        objects.push(parse(kind, binding)?);
     }
     let policy = RbacPolicy::of(&objects);
     for (field, expected) in [("allow_requests", true), ("deny_requests", false)] {

@@ -1,4 +1,4 @@
-//! `k8s/replicaset_ranking`: which pod goes first.
+//! `k8s/replicaset_ranking`: the order in which pods are deleted.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -12,13 +12,12 @@ use prova::controllers::replicaset::deletion_order::{
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 
-/// The moment at which every case is looked at; later than any age in them.
+/// Late enough that any age can be subtracted.
 const NOW: Time = Time(SimTime::from_secs(4_000_000_000));
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let gate = |name: &str| input[name].as_bool().unwrap_or(true);
     let ranking = DeletionOrder {
@@ -26,26 +25,27 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         deletion_cost: gate("deletion_cost_feature"),
         logarithmic: gate("logarithmic_scale_down_feature"),
     };
-    let pair = || (ranked(&input["a"], &input["rank_a"]), ranked(&input["b"], &input["rank_b"]));
+    let pair =
+        || (ranked_pod(&input["a"], &input["rank_a"]), ranked_pod(&input["b"], &input["rank_b"]));
     match case.kind() {
         "less" => {
             let (a, b) = pair();
             let (first, wants_a) = (ranking.compare(&a, &b), expect["first"] == "a");
-            same("a : b", &first, &if wants_a { Ordering::Less } else { Ordering::Greater })?;
-            same("b : a", &ranking.compare(&b, &a), &first.reverse())
+            check_eq("a : b", &first, &if wants_a { Ordering::Less } else { Ordering::Greater })?;
+            check_eq("b : a", &ranking.compare(&b, &a), &first.reverse())
         }
         "equal" => {
             let (a, b) = pair();
             let got = ranking.compare(&a, &b) == Ordering::Equal;
-            same("equal", &Some(got), &expect["equal"].as_bool())
+            check_eq("equal", &Some(got), &expect["equal"].as_bool())
         }
         // Upstream sorts these without buckets of ages, which only makes the order finer.
-        "order" => order(input, expect, DeletionOrder { logarithmic: false, ..ranking }),
+        "order" => check_order(input, expect, DeletionOrder { logarithmic: false, ..ranking }),
         _ => case.unknown_kind(),
     }
 }
 
-fn ranked(value: &Value, rank: &Value) -> RankedPod {
+fn ranked_pod(value: &Value, rank: &Value) -> RankedPod {
     (Arc::new(pod(value)), rank.as_u64().and_then(|rank| usize::try_from(rank).ok()).unwrap_or(0))
 }
 
@@ -82,10 +82,10 @@ fn pod(value: &Value) -> Pod {
     pod
 }
 
-/// The pods in the order in which they would be deleted; `input` has them in another one.
-fn order(input: &Value, expect: &Value, ranking: DeletionOrder) -> Result<(), String> {
+/// Checks the order of deletion.
+fn check_order(input: &Value, expect: &Value, ranking: DeletionOrder) -> Result<(), String> {
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
-    let given = [&input["pods"], &input["order"], input]
+    let input_pods = [&input["pods"], &input["order"], input]
         .into_iter()
         .map(list)
         .find(|pods| !pods.is_empty())
@@ -95,16 +95,16 @@ fn order(input: &Value, expect: &Value, ranking: DeletionOrder) -> Result<(), St
         None => text_or(value, "name", "").to_owned(),
     };
     let expected = [&expect["order"], &expect["pods"], expect].into_iter().map(list);
-    let wanted: Vec<String> = match expected.into_iter().find(|order| !order.is_empty()) {
+    let expected_names: Vec<String> = match expected.into_iter().find(|order| !order.is_empty()) {
         Some(order) => order.iter().map(name).collect(),
-        None => given.iter().map(name).collect(),
+        None => input_pods.iter().map(name).collect(),
     };
-    // From the end to the beginning, so that an order that was there already proves nothing.
-    let pods: Vec<Arc<Pod>> = given.iter().rev().map(|value| Arc::new(pod(value))).collect();
+    // Reverse the pods so that already sorted input cannot pass by accident.
+    let pods: Vec<Arc<Pod>> = input_pods.iter().rev().map(|value| Arc::new(pod(value))).collect();
     for count in 0..pods.len() {
         let first = pods_to_delete(&pods, std::iter::empty(), count, ranking);
         let got: Vec<String> = first.iter().map(|pod| pod.metadata.name.to_string()).collect();
-        same("first to go", &got, &wanted.get(..count).unwrap_or_default().to_vec())?;
+        check_eq("first to go", &got, &expected_names.get(..count).unwrap_or_default().to_vec())?;
     }
     Ok(())
 }

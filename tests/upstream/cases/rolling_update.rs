@@ -15,37 +15,37 @@ use prova::controllers::deployment::{
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 
-/// The moment at which every case is looked at; far enough from the start for any age.
+/// Late enough that any age can be subtracted.
 const NOW: Time = Time(SimTime::from_secs(1_000_000));
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
-        "resolve_fenceposts" => fenceposts(input, expect),
+        "resolve_fenceposts" => check_fenceposts(input, expect),
         "new_rs_new_replicas" => new_replicas(input, expect),
         "max_unavailable" => {
             let got = replica_counts::max_unavailable(&deployment(input, "replicas"));
-            same("maxUnavailable", &got, &int(&expect["maxUnavailable"]))
+            check_eq("maxUnavailable", &got, &int(&expect["maxUnavailable"]))
         }
         "min_available" => {
             let got = replica_counts::min_available(&deployment(input, "replicas"));
-            same("minAvailable", &got, &int(&expect["minAvailable"]))
+            check_eq("minAvailable", &got, &int(&expect["minAvailable"]))
         }
-        "complete" => complete(input, expect),
+        "complete" => check_complete(input, expect),
         "progressing" => {
-            let (old, new) = (counts(&input["old_status"]), counts(&input["new_status"]));
+            let (old, new) =
+                (parse_status(&input["old_status"]), parse_status(&input["new_status"]));
             let got = status::is_progressing(&old, &new);
-            same("progressing", &Some(got), &expect["progressing"].as_bool())
+            check_eq("progressing", &Some(got), &expect["progressing"].as_bool())
         }
-        "timed_out" => timed_out(input, expect),
-        "scale" => scaled(input, expect),
+        "timed_out" => check_timed_out(input, expect),
+        "scale" => check_scale(input, expect),
         "cleanup" => cleanup(case),
         "rs_fraction" => fraction(input, expect),
         "rs_annotations_need_update" => annotations(input, expect),
-        "template_equal" => equal(input, expect),
+        "template_equal" => check_template_equal(input, expect),
         "find_new_rs" => find_new(input, expect),
         "reconcile_new_rs" => reconcile_new(input, expect),
         "reconcile_old_rs" => reconcile_old(input, expect),
@@ -64,20 +64,23 @@ fn bound(value: &Value) -> Option<IntOrString> {
     text.or_else(|| (!value.is_null()).then(|| IntOrString::Int(int(value))))
 }
 
-/// A Deployment with the bounds of the case, and as many replicas as `replicas` says.
+/// A Deployment with the case's bounds. `replicas` names the field that holds the replica count.
 fn deployment(input: &Value, replicas: &str) -> Deployment {
     let mut deployment = Deployment::default();
     deployment.spec.replicas = int(&input[replicas]);
     if text_or(input, "strategy", "RollingUpdate") == "Recreate" {
         deployment.spec.strategy.kind = StrategyType::Recreate;
     }
-    let of = |field: &str| bound(&input[field]).unwrap_or(IntOrString::Int(0));
-    let bounds = RollingUpdate { max_surge: of("maxSurge"), max_unavailable: of("maxUnavailable") };
+    let bound_of = |field: &str| bound(&input[field]).unwrap_or(IntOrString::Int(0));
+    let bounds = RollingUpdate {
+        max_surge: bound_of("maxSurge"),
+        max_unavailable: bound_of("maxUnavailable"),
+    };
     deployment.spec.strategy.rolling_update = Some(bounds);
     deployment
 }
 
-/// A ReplicaSet; `age` orders: the higher, the older.
+/// A ReplicaSet created `age` seconds ago.
 fn replica_set(name: &str, replicas: i32, age: u64) -> ReplicaSet {
     let mut rs = ReplicaSet::default();
     rs.metadata.name = name.into();
@@ -87,7 +90,7 @@ fn replica_set(name: &str, replicas: i32, age: u64) -> ReplicaSet {
     rs
 }
 
-fn counts(value: &Value) -> DeploymentStatus {
+fn parse_status(value: &Value) -> DeploymentStatus {
     DeploymentStatus {
         replicas: int(&value["replicas"]),
         updated_replicas: int(&value["updated"]),
@@ -97,7 +100,7 @@ fn counts(value: &Value) -> DeploymentStatus {
     }
 }
 
-fn fenceposts(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_fenceposts(input: &Value, expect: &Value) -> Result<(), String> {
     let (surge, unavailable) = (bound(&input["maxSurge"]), bound(&input["maxUnavailable"]));
     let got = replica_counts::resolve_fenceposts(
         surge.as_ref(),
@@ -105,9 +108,9 @@ fn fenceposts(input: &Value, expect: &Value) -> Result<(), String> {
         int(&input["desired"]),
     );
     if expect["error"].as_bool() == Some(true) {
-        return same("error", &got.is_err(), &true);
+        return check_eq("error", &got.is_err(), &true);
     }
-    same("bounds", &got, &Ok((int(&expect["surge"]), int(&expect["unavailable"]))))
+    check_eq("bounds", &got, &Ok((int(&expect["surge"]), int(&expect["unavailable"]))))
 }
 
 fn new_replicas(input: &Value, expect: &Value) -> Result<(), String> {
@@ -121,10 +124,10 @@ fn new_replicas(input: &Value, expect: &Value) -> Result<(), String> {
     let old = Arc::new(replica_set("old", field(&["old_replicas", "old_rs"]), 1));
     let got = replica_counts::new_rs_new_replicas(&deployment, &[old, new.clone()], &new);
     let want = names.iter().chain(&["replicas"]).map(|name| &expect[*name]);
-    same("replicas", &got, &want.into_iter().find(|value| !value.is_null()).map_or(0, int))
+    check_eq("replicas", &got, &want.into_iter().find(|value| !value.is_null()).map_or(0, int))
 }
 
-fn complete(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_complete(input: &Value, expect: &Value) -> Result<(), String> {
     let status = DeploymentStatus {
         replicas: int(&input["status_replicas"]),
         updated_replicas: int(&input["updated"]),
@@ -132,34 +135,34 @@ fn complete(input: &Value, expect: &Value) -> Result<(), String> {
         ..DeploymentStatus::default()
     };
     let got = status::is_complete(&deployment(input, "desired"), &status);
-    same("complete", &Some(got), &expect["complete"].as_bool())
+    check_eq("complete", &Some(got), &expect["complete"].as_bool())
 }
 
-fn timed_out(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_timed_out(input: &Value, expect: &Value) -> Result<(), String> {
     let mut deployment = Deployment::default();
     let seconds = &input["progressDeadlineSeconds"];
     deployment.spec.progress_deadline_seconds =
         if seconds.is_null() { i32::MAX } else { int(seconds) };
-    let known = &input["condition"];
-    if known.is_object() {
-        let holds = match text_or(known, "status", "") {
+    let raw = &input["condition"];
+    if raw.is_object() {
+        let holds = match text_or(raw, "status", "") {
             "True" => ConditionStatus::True,
             "False" => ConditionStatus::False,
             _ => ConditionStatus::Unknown,
         };
-        let kind = Str::from(text_or(known, "type", &PROGRESSING));
-        let reason = Str::from(text_or(known, "reason", ""));
+        let kind = Str::from(text_or(raw, "type", &PROGRESSING));
+        let reason = Str::from(text_or(raw, "reason", ""));
         let mut condition = Condition::new(kind, holds, reason, Str::new());
         let since = input["seconds_since_last_update"].as_u64().unwrap_or(0);
         condition.last_heartbeat_time = Some(Time(NOW.0.saturating_sub(Span::secs(since))));
         deployment.status.conditions.0.push(condition);
     }
     let got = status::is_timed_out(&deployment, &deployment.status, NOW);
-    same("timed out", &Some(got), &expect["timed_out"].as_bool())
+    check_eq("timed out", &Some(got), &expect["timed_out"].as_bool())
 }
 
 /// A ReplicaSet from `[name, replicas, {available}?]`, with the annotations of the old size.
-fn sized(item: &Value, input: &Value, age: u64) -> Arc<ReplicaSet> {
+fn annotated_replica_set(item: &Value, input: &Value, age: u64) -> Arc<ReplicaSet> {
     let name = item[0].as_str().unwrap_or("");
     let mut rs = replica_set(name, int(&item[1]), age);
     rs.status.available_replicas = int(&item[2]["available"]);
@@ -171,40 +174,41 @@ fn sized(item: &Value, input: &Value, age: u64) -> Arc<ReplicaSet> {
     Arc::new(rs)
 }
 
-fn scaled(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_scale(input: &Value, expect: &Value) -> Result<(), String> {
     let mut deployment = deployment(input, "new_size");
     if let Some(bounds) = &mut deployment.spec.strategy.rolling_update {
         bounds.max_surge = bound(&input["new_maxSurge"]).unwrap_or(IntOrString::Int(0));
     }
-    let new = (!input["new_rs"].is_null()).then(|| sized(&input["new_rs"], input, 0));
+    let new =
+        (!input["new_rs"].is_null()).then(|| annotated_replica_set(&input["new_rs"], input, 0));
     let items = input["old_rs_newest_first"].as_array().cloned().unwrap_or_default();
     let old: Vec<Arc<ReplicaSet>> =
-        items.iter().zip(1..).map(|(item, age)| sized(item, input, age)).collect();
+        items.iter().zip(1..).map(|(item, age)| annotated_replica_set(item, input, age)).collect();
     let steps = proportional_scaling::scale(&deployment, new.as_ref(), &old);
     let mut all: Vec<Arc<ReplicaSet>> = old.iter().chain(new.as_ref()).cloned().collect();
     steps.iter().for_each(|step| step.apply(&mut all));
     let size = |rs: &Arc<ReplicaSet>| {
-        all.iter().find(|known| known.metadata.uid == rs.metadata.uid).map(|rs| rs.spec.replicas)
+        all.iter().find(|other| other.metadata.uid == rs.metadata.uid).map(|rs| rs.spec.replicas)
     };
     let want = &expect["new_rs"];
     let want_new = (!want.is_null()).then(|| int(want));
-    same("new", &new.as_ref().and_then(size), &want_new)?;
+    check_eq("new", &new.as_ref().and_then(size), &want_new)?;
     let got: Vec<i32> = old.iter().filter_map(size).collect();
     let want: Vec<i32> =
         expect["old_rs_newest_first"].as_array().into_iter().flatten().map(int).collect();
-    same("old", &got, &want)
+    check_eq("old", &got, &want)
 }
 
-fn cleanup(case: &Case) -> Result<(), String> {
+fn cleanup(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    // A mark beside the list, or a remark, means all of them.
+    // A deletion flag next to the list, or in the note, applies to all ReplicaSets.
     let marked = |(name, mark): (&String, &Value)| {
         let name = name.to_lowercase();
-        (name.contains("delet") || name.contains("terminating")) && says_something(mark)
+        (name.contains("delet") || name.contains("terminating")) && is_flag_set(mark)
     };
     let remark = text_or(case.raw(), "note", "").to_lowercase();
     let remarked = ["already deleted", "being deleted", "deletion timestamp", "deletiontimestamp"];
-    let all_go = input.as_object().into_iter().flatten().any(marked)
+    let all_deleting = input.as_object().into_iter().flatten().any(marked)
         || remarked.iter().any(|words| remark.contains(words));
     let mut deployment = Deployment::default();
     deployment.spec.revision_history_limit = int(&input["revisionHistoryLimit"]);
@@ -212,24 +216,24 @@ fn cleanup(case: &Case) -> Result<(), String> {
     let set = |(item, age): (&Value, u64)| {
         let mut rs = replica_set("old", int(&item[0]), age);
         rs.status.replicas = int(&item[1]);
-        // Whatever stands behind the two sizes says that the set is being deleted.
+        // Any flag after the two sizes marks the ReplicaSet as being deleted.
         let mut marks = item.as_array().into_iter().flatten().skip(2);
-        if all_go || marks.any(says_something) {
+        if all_deleting || marks.any(is_flag_set) {
             rs.metadata.deletion_timestamp = Some(NOW);
         }
         Arc::new(rs)
     };
     let old: Vec<Arc<ReplicaSet>> = items.iter().zip(1..).map(set).collect();
     let got = revision_history::replica_sets_to_prune(&deployment, &old).len();
-    same("deletions", &Some(got as u64), &expect["deletions"].as_u64())
+    check_eq("deletions", &Some(got as u64), &expect["deletions"].as_u64())
 }
 
-/// Whether a mark is set: not null, not false, and not an object of such.
-fn says_something(mark: &Value) -> bool {
+/// False for null, false, and objects that contain only those.
+fn is_flag_set(mark: &Value) -> bool {
     match mark {
         Value::Null => false,
         Value::Bool(set) => *set,
-        Value::Object(marks) => marks.values().any(says_something),
+        Value::Object(marks) => marks.values().any(is_flag_set),
         Value::Number(_) | Value::String(_) | Value::Array(_) => true,
     }
 }
@@ -242,7 +246,7 @@ fn fraction(input: &Value, expect: &Value) -> Result<(), String> {
         let max = int(&input["max_replicas_annotation"]);
         replica_counts::set_replicas_annotations(&mut rs, 0, max);
     }
-    same(
+    check_eq(
         "fraction",
         &proportional_scaling::replica_set_fraction(&deployment, &rs),
         &int(&expect["fraction"]),
@@ -251,9 +255,9 @@ fn fraction(input: &Value, expect: &Value) -> Result<(), String> {
 
 fn annotations(input: &Value, expect: &Value) -> Result<(), String> {
     let mut rs = replica_set("rs", 1, 0);
-    let known = &input["annotations"];
+    let raw = &input["annotations"];
     let pair = |field: &str, key: Str| {
-        let value = &known[field];
+        let value = &raw[field];
         let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
         (!value.is_null()).then_some((key, Str::from(text)))
     };
@@ -262,7 +266,7 @@ fn annotations(input: &Value, expect: &Value) -> Result<(), String> {
     rs.metadata.annotations = desired.into_iter().chain(max).collect();
     let (desired, max) = (int(&input["want_desired"]), int(&input["want_max"]));
     let got = replica_counts::replicas_annotations_need_update(&rs, desired, max);
-    same("needs update", &Some(got), &expect["needs_update"].as_bool())
+    check_eq("needs update", &Some(got), &expect["needs_update"].as_bool())
 }
 
 fn pod_template(value: &Value) -> PodTemplateSpec {
@@ -277,11 +281,11 @@ fn pod_template(value: &Value) -> PodTemplateSpec {
     template
 }
 
-fn equal(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_template_equal(input: &Value, expect: &Value) -> Result<(), String> {
     let (a, b) = (pod_template(&input["a"]), pod_template(&input["b"]));
     let want = expect["equal"].as_bool();
-    same("a = b", &Some(template_hash::equal_ignore_hash(&a, &b)), &want)?;
-    same("b = a", &Some(template_hash::equal_ignore_hash(&b, &a)), &want)
+    check_eq("a = b", &Some(template_hash::equal_ignore_hash(&a, &b)), &want)?;
+    check_eq("b = a", &Some(template_hash::equal_ignore_hash(&b, &a)), &want)
 }
 
 fn find_new(input: &Value, expect: &Value) -> Result<(), String> {
@@ -292,7 +296,7 @@ fn find_new(input: &Value, expect: &Value) -> Result<(), String> {
     };
     let mut deployment = Deployment::default();
     deployment.spec.template = image("same");
-    // The second entry says when it was made [s], against some moment.
+    // The second entry is the relative creation time in seconds.
     let set = |item: &Value| {
         let mut rs = replica_set(item[0].as_str().unwrap_or(""), 1, 0);
         let at = 1_000 + i64::from(int(&item[1]));
@@ -304,13 +308,18 @@ fn find_new(input: &Value, expect: &Value) -> Result<(), String> {
     let sets: Vec<Arc<ReplicaSet>> =
         input["rs_oldest_first"].as_array().into_iter().flatten().map(set).collect();
     let got = template_hash::find_new(&deployment, &sets).map(|rs| rs.metadata.name.to_string());
-    same("new", &got.as_deref(), &expect["new_rs"].as_str())
+    check_eq("new", &got.as_deref(), &expect["new_rs"].as_str())
 }
 
-/// Whether anything was to be scaled, and to what.
-fn resized(steps: &[ScaleOperation], to: i32, expect: &Value, size: &str) -> Result<(), String> {
-    same("scaled", &Some(!steps.is_empty()), &expect["scaled"].as_bool())?;
-    if expect[size].is_null() { Ok(()) } else { same(size, &to, &int(&expect[size])) }
+/// Checks whether scaling happened, and the resulting size.
+fn check_resize(
+    steps: &[ScaleOperation],
+    to: i32,
+    expect: &Value,
+    size: &str,
+) -> Result<(), String> {
+    check_eq("scaled", &Some(!steps.is_empty()), &expect["scaled"].as_bool())?;
+    if expect[size].is_null() { Ok(()) } else { check_eq(size, &to, &int(&expect[size])) }
 }
 
 fn reconcile_new(input: &Value, expect: &Value) -> Result<(), String> {
@@ -320,7 +329,7 @@ fn reconcile_new(input: &Value, expect: &Value) -> Result<(), String> {
     let steps: Vec<ScaleOperation> =
         rolling_update::reconcile_new(&deployment, &[old, new.clone()], &new).into_iter().collect();
     let to = steps.first().map_or(new.spec.replicas, |step| step.to);
-    resized(&steps, to, expect, "new_replicas")
+    check_resize(&steps, to, expect, "new_replicas")
 }
 
 fn reconcile_old(input: &Value, expect: &Value) -> Result<(), String> {
@@ -333,7 +342,7 @@ fn reconcile_old(input: &Value, expect: &Value) -> Result<(), String> {
     let all = [old.clone(), new.clone()];
     let steps = rolling_update::reconcile_old(&deployment, &all, std::slice::from_ref(&old), &new);
     let to = steps.last().map_or(old.spec.replicas, |step| step.to);
-    resized(&steps, to, expect, "old_replicas")
+    check_resize(&steps, to, expect, "old_replicas")
 }
 
 fn cleanup_unhealthy(input: &Value, expect: &Value) -> Result<(), String> {
@@ -341,7 +350,7 @@ fn cleanup_unhealthy(input: &Value, expect: &Value) -> Result<(), String> {
     old.status.available_replicas = int(&input["available"]);
     let steps = rolling_update::cleanup_unhealthy(&[Arc::new(old)], int(&input["max_cleanup"]));
     let got: i32 = steps.iter().map(|step| step.from - step.to).sum();
-    same("cleaned up", &got, &int(&expect["cleaned_up"]))
+    check_eq("cleaned up", &got, &int(&expect["cleaned_up"]))
 }
 
 fn scale_down_old(input: &Value, expect: &Value) -> Result<(), String> {
@@ -350,5 +359,5 @@ fn scale_down_old(input: &Value, expect: &Value) -> Result<(), String> {
     let available = int(&input["available_pods"]);
     let steps = rolling_update::scale_down_old(&deployment, std::slice::from_ref(&old), available);
     let to = steps.last().map_or(old.spec.replicas, |step| step.to);
-    resized(&steps, to, expect, "old_replicas")
+    check_resize(&steps, to, expect, "old_replicas")
 }

@@ -1,5 +1,4 @@
-//! `k8s/scheduler_fit`: what fits, how it is told, how many nodes are looked at, how long a pod
-//! backs off.
+//! `k8s/scheduler_fit`: resource fit, error messages, the number of nodes to find, and queue backoff.
 
 use prova::api::pod::PodSpec;
 use prova::api::{Labels, RawFields, Str};
@@ -10,29 +9,28 @@ use prova::scheduler::queue::backoff_duration;
 use prova::scheduler::scheduling_cycle::nodes_to_find;
 use serde_json::Value;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     match case.kind() {
-        "" | "filter" => fits(case),
-        "fit_error_message" => message(case),
+        "" | "filter" => check_fit(case),
+        "fit_error_message" => check_fit_error(case),
         "nodes_to_find" => {
             let read = |field: &str| fixtures::number(&case.input()[field]);
             let percentage = u32::try_from(read("percentage")?).map_err(|e| e.to_string())?;
             let nodes = usize::try_from(read("num_nodes")?).map_err(|e| e.to_string())?;
             let want = fixtures::number(&case.expect()["nodes_to_find"])?;
-            same("nodes to find", &i64::try_from(nodes_to_find(percentage, nodes)), &Ok(want))
+            check_eq("nodes to find", &i64::try_from(nodes_to_find(percentage, nodes)), &Ok(want))
         }
-        "queue_backoff" => backoff(case),
+        "queue_backoff" => check_backoff(case),
         _ => case.unknown_kind(),
     }
 }
 
 fn spec(pod: &Value) -> Result<PodSpec, String> {
     let mut rest = RawFields::default();
-    // What the pod states as a whole.
+    // Pod-level resources.
     rest.set("resources", pod.get("resources").cloned());
     Ok(PodSpec {
         rest,
@@ -43,7 +41,7 @@ fn spec(pod: &Value) -> Result<PodSpec, String> {
     })
 }
 
-fn fits(case: &Case) -> Result<(), String> {
+fn check_fit(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let mut node = fixtures::node("node", Labels::default());
     node.status.allocatable = fixtures::resources(&input["node"]["allocatable"])?;
@@ -60,28 +58,28 @@ fn fits(case: &Case) -> Result<(), String> {
         ignored_resource_groups: names("groups"),
         ..NodeResourcesFit::default()
     };
-    let pod = fixtures::info(fixtures::pod(1000, Labels::default(), spec(&input["pod"])?));
+    let pod = fixtures::pod_info(fixtures::pod(1000, Labels::default(), spec(&input["pod"])?));
     let id = snapshot.order()[0];
     let verdict = plugin.filter(&Vec::new(), &pod, snapshot.node(id));
-    same("fits", &Some(verdict.is_ok()), &expect["fits"].as_bool())?;
+    check_eq("fits", &Some(verdict.is_ok()), &expect["fits"].as_bool())?;
     let reasons = verdict.err().map(|rejection| rejection.reason.texts()).unwrap_or_default();
-    let wanted: Vec<String> =
+    let expected: Vec<String> =
         fixtures::list(&expect["reasons"]).map(|text| fixtures::text(text).to_string()).collect();
-    same("reasons", &reasons, &wanted)?;
+    check_eq("reasons", &reasons, &expected)?;
     let Some(insufficient) = expect.get("insufficient") else { return Ok(()) };
-    let mut wanted: Vec<(Str, Vec<i64>)> = Vec::new();
+    let mut expected: Vec<(Str, Vec<i64>)> = Vec::new();
     for item in fixtures::list(insufficient) {
         let amounts: Result<_, _> = fixtures::list(item).skip(1).map(fixtures::number).collect();
-        wanted.push((fixtures::text(&item[0]), amounts?));
+        expected.push((fixtures::text(&item[0]), amounts?));
     }
     let found = plugin.insufficient(&pod, snapshot.node(id)).into_iter();
     let found: Vec<(Str, Vec<i64>)> = found
         .map(|short| (short.name, vec![short.requested, short.used, short.capacity]))
         .collect();
-    same("insufficient", &found, &wanted)
+    check_eq("insufficient", &found, &expected)
 }
 
-fn message(case: &Case) -> Result<(), String> {
+fn check_fit_error(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
     let nodes =
         usize::try_from(fixtures::number(&input["num_nodes"])?).map_err(|e| e.to_string())?;
@@ -94,7 +92,7 @@ fn message(case: &Case) -> Result<(), String> {
     for reason in fixtures::list(&input["node_reasons"]) {
         error.count(&FilterReason::Text(fixtures::text(reason)), 1);
     }
-    same("message", &error.to_string().as_str(), &text_or(case.expect(), "message", ""))
+    check_eq("message", &error.to_string().as_str(), &text_or(case.expect(), "message", ""))
 }
 
 /// The first field whose name begins with one of `words`, as nanoseconds when it has a unit.
@@ -107,23 +105,23 @@ fn amount(value: &Value, words: &[&str]) -> Result<u64, String> {
         let span: prova::kernel::Span = text.parse().map_err(|e| format!("{text}: {e:?}"))?;
         return Ok(span.as_nanos());
     }
-    let whole = value.as_f64().ok_or_else(|| format!("{name} is no number"))?;
+    let number = value.as_f64().ok_or_else(|| format!("{name} is no number"))?;
     let unit = match name.rsplit('_').next() {
         Some("ns" | "attempts" | "count") => 1.0,
         Some("ms") => 1e6,
         _ => 1e9,
     };
-    format!("{:.0}", whole * unit).parse().map_err(|e| format!("{name}: {e}"))
+    format!("{:.0}", number * unit).parse().map_err(|e| format!("{name}: {e}"))
 }
 
-fn backoff(case: &Case) -> Result<(), String> {
+fn check_backoff(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
     let initial = amount(input, &["initial"])?;
-    let greatest = amount(input, &["max", "greatest"])?;
+    let max = amount(input, &["max", "greatest"])?;
     let attempts = fixtures::pairs(input).find(|(name, _)| name.contains("attempt"));
     let attempts = fixtures::number(attempts.ok_or("no attempts")?.1)?;
     let attempts = u32::try_from(attempts).map_err(|e| e.to_string())?;
     let span = prova::kernel::Span::nanos;
-    let got = backoff_duration(span(initial), span(greatest), attempts).as_nanos();
-    same("back-off", &got, &amount(case.expect(), &[""])?)
+    let got = backoff_duration(span(initial), span(max), attempts).as_nanos();
+    check_eq("back-off", &got, &amount(case.expect(), &[""])?)
 }

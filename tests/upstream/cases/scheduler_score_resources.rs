@@ -1,4 +1,4 @@
-//! `k8s/scheduler_score_resources`: how full a node should be, and how balanced.
+//! `k8s/scheduler_score_resources`: resource allocation and balance scores.
 
 use prova::api::Labels;
 use prova::api::pod::PodSpec;
@@ -12,18 +12,17 @@ use prova::scheduler::plugins::node_resources_fit::{
 use prova::scheduler::plugins::resource_scoring_inputs::{ConfigError, WeightedResource};
 use serde_json::Value;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     match case.kind() {
         "score" => score(case),
         "broken_linear" => {
             let points = pairs_of_numbers(&case.input()["points"])?;
             for pair in fixtures::list(&case.expect()["values"]) {
                 let (x, want) = (fixtures::number(&pair[0])?, fixtures::number(&pair[1])?);
-                same(&format!("value at {x}"), &broken_linear(&points, x, 1), &want)?;
+                check_eq(&format!("value at {x}"), &broken_linear(&points, x, 1), &want)?;
             }
             Ok(())
         }
@@ -32,26 +31,26 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
 }
 
 fn pairs_of_numbers(value: &Value) -> Result<Vec<(i64, i64)>, String> {
-    let one = |pair: &Value| Ok((fixtures::number(&pair[0])?, fixtures::number(&pair[1])?));
-    fixtures::list(value).map(one).collect()
+    let parse = |pair: &Value| Ok((fixtures::number(&pair[0])?, fixtures::number(&pair[1])?));
+    fixtures::list(value).map(parse).collect()
 }
 
-/// The two plugins behind one face.
+/// A common interface to the two resource scoring plugins.
 enum Scorer {
     Fit(NodeResourcesFit),
     Balanced(NodeResourcesBalancedAllocation),
 }
 
 impl Scorer {
-    fn of(input: &Value) -> Result<Scorer, String> {
-        let one = |pair: &Value| {
+    fn from_input(input: &Value) -> Result<Scorer, String> {
+        let parse = |pair: &Value| {
             Ok(WeightedResource {
                 name: fixtures::text(&pair[0]),
                 weight: fixtures::number(&pair[1])?,
             })
         };
         let resources: Result<Vec<_>, String> =
-            fixtures::list(&input["resources"]).map(one).collect();
+            fixtures::list(&input["resources"]).map(parse).collect();
         let resources = resources?;
         let strategy = match text_or(input, "strategy", "") {
             "LeastAllocated" => ScoringStrategy::LeastAllocated,
@@ -74,7 +73,7 @@ impl Scorer {
         }
     }
 
-    /// The scores, and whether the framework would leave the plugin out for this pod.
+    /// The scores, and whether the plugin is skipped for this pod.
     fn scores(&self, pod: &PodInfo, nodes: &[NodeId], snapshot: &mut Snapshot) -> (Vec<i64>, bool) {
         match self {
             Scorer::Fit(plugin) => {
@@ -95,16 +94,16 @@ impl Scorer {
     }
 }
 
-fn score(case: &Case) -> Result<(), String> {
+fn score(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    let scorer = Scorer::of(input)?;
+    let scorer = Scorer::from_input(input)?;
     let errors = scorer.config_errors();
-    if let Some(wanted) = expect.get("config_error") {
+    if let Some(expected) = expect.get("config_error") {
         let found = errors.first().map(|error| (error.field.as_str(), error.kind));
-        let wanted = (text_or(wanted, "field", ""), text_or(wanted, "kind", ""));
-        return same("config error", &found, &Some(wanted));
+        let expected = (text_or(expected, "field", ""), text_or(expected, "kind", ""));
+        return check_eq("config error", &found, &Some(expected));
     }
-    same("config errors", &errors, &Vec::new())?;
+    check_eq("config errors", &errors, &Vec::new())?;
     let mut nodes = Vec::new();
     for (name, capacity) in fixtures::pairs(&input["nodes"]) {
         let mut node = fixtures::node(name, Labels::default());
@@ -121,15 +120,15 @@ fn score(case: &Case) -> Result<(), String> {
     }
     let mut snapshot = fixtures::snapshot(nodes, existing);
     let spec = PodSpec { containers: fixtures::containers(&input["pod"])?, ..PodSpec::default() };
-    let pod = fixtures::info(fixtures::pod(1000, Labels::default(), spec));
+    let pod = fixtures::pod_info(fixtures::pod(1000, Labels::default(), spec));
     let ids = snapshot.order().to_vec();
-    let (scores, left_out) = scorer.scores(&pod, &ids, &mut snapshot);
+    let (scores, skipped) = scorer.scores(&pod, &ids, &mut snapshot);
     if let Some(status) = expect.get("status").and_then(Value::as_str) {
-        let wanted = status != "Success";
-        same(&format!("left out ({status})"), &left_out, &wanted)?;
+        let expected = status != "Success";
+        check_eq(&format!("left out ({status})"), &skipped, &expected)?;
     }
     if expect.get("scores").is_none() {
         return Ok(());
     }
-    fixtures::same_scores(&snapshot, &ids, &scores, &expect["scores"])
+    fixtures::check_scores(&snapshot, &ids, &scores, &expect["scores"])
 }

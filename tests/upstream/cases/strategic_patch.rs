@@ -1,18 +1,17 @@
-//! `k8s/strategic_patch`: what `kubectl apply` makes of three versions of an object.
+//! `k8s/strategic_patch`: the three-way merge of `kubectl apply`.
 
 use prova::kubectl::three_way_merge::MergeStrategy;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 
-/// The type of upstream's tests: it has a field for every way to merge.
+/// Upstream's test type, with a field for each merge strategy.
 const MERGE_ITEM: MergeStrategy<'static> = MergeStrategy {
     keys: &[("mergingList", "name"), ("mergeItemPtr", "name"), ("retainKeysMergingList", "name")],
     sets: &["mergingIntList"],
     retained: &["retainKeysMap", "retainKeysMergingList"],
 };
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     if case.kind() != "three_way" {
         return case.unknown_kind();
@@ -23,5 +22,5 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         other => return Err(format!("unknown type {other:?}")),
     };
     let got = strategy.merged(&input["present"], &input["last"], &input["now"]);
-    same("result", &got, &expect["result"])
+    check_eq("result", &got, &expect["result"])
 }

@@ -1,4 +1,4 @@
-//! `k8s/taints`: who puts up with what.
+//! `k8s/taints`: taints and tolerations.
 
 use std::sync::Arc;
 
@@ -8,11 +8,10 @@ use prova::api::{Labels, Pod, Taint};
 use prova::scheduler::framework::{FilterPlugin, ScorePlugin};
 use prova::scheduler::plugins::taint_toleration::TaintToleration;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let tolerations = fixtures::tolerations(&input["tolerations"])?;
     let comparison = text_or(input, "gate", "") == "TaintTolerationComparisonOperators";
@@ -27,12 +26,12 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             node.spec.taints = fixtures::taints(&input["taints"])?;
             let mut snapshot = fixtures::snapshot(vec![node], Vec::new());
             let id = snapshot.order()[0];
-            let pod = fixtures::info(pod(Arc::from(tolerations)));
+            let pod = fixtures::pod_info(pod(Arc::from(tolerations)));
             let verdict = plugin.filter(&(), &pod, snapshot.node(id));
             if let Err(rejection) = &verdict {
-                same("code", &rejection.code(), &"UnschedulableAndUnresolvable")?;
+                check_eq("code", &rejection.code(), &"UnschedulableAndUnresolvable")?;
             }
-            same("fits", &Some(verdict.is_ok()), &expect["fits"].as_bool())
+            check_eq("fits", &Some(verdict.is_ok()), &expect["fits"].as_bool())
         }
         "score" => {
             let mut nodes = Vec::new();
@@ -43,12 +42,12 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             }
             let mut snapshot = fixtures::snapshot(nodes, Vec::new());
             let ids = snapshot.order().to_vec();
-            let pod = fixtures::info(pod(Arc::from(tolerations)));
+            let pod = fixtures::pod_info(pod(Arc::from(tolerations)));
             let state = plugin.pre_score(&pod, &ids, &mut snapshot).ok_or("left out")?;
             let score = |id| plugin.score(&state, snapshot.node(id), &snapshot);
             let mut scores: Vec<i64> = ids.iter().copied().map(score).collect();
             plugin.normalize(&state, &mut scores);
-            fixtures::same_scores(&snapshot, &ids, &scores, &expect["scores"])
+            fixtures::check_scores(&snapshot, &ids, &scores, &expect["scores"])
         }
         "find_untolerated" => {
             let taints = fixtures::taints(&input["taints"])?;
@@ -58,7 +57,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                 Some((_, effect)) => taint.effect.name() == effect,
             };
             let found = find_untolerated(&taints, &tolerations, comparison, admit);
-            same("all tolerated", &Some(found.is_none()), &expect["all_tolerated"].as_bool())
+            check_eq("all tolerated", &Some(found.is_none()), &expect["all_tolerated"].as_bool())
         }
         _ => case.unknown_kind(),
     }

@@ -1,4 +1,4 @@
-//! `k8s/topology_spread`: how pods spread.
+//! `k8s/topology_spread`: pod topology spread constraints.
 
 use std::collections::BTreeMap;
 
@@ -12,14 +12,13 @@ use prova::scheduler::node_info::NodeId;
 use prova::scheduler::plugins::pod_topology_spread::{FilterState, PodTopologySpread};
 use serde_json::Value;
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
-    let mut snapshot = stage(input)?;
-    let pod = fixtures::info(pod(&input["pod"])?);
+    let mut snapshot = build_snapshot(input)?;
+    let pod = fixtures::pod_info(pod(&input["pod"])?);
     let plugin = PodTopologySpread::default();
     let ids = candidates(input, &snapshot)?;
     match case.kind() {
@@ -36,12 +35,12 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             let want = fixtures::pairs(&case.expect()["status"])
                 .map(|(name, code)| (name.clone(), fixtures::text(code).to_string()))
                 .collect();
-            same("status", &got, &want)
+            check_eq("status", &got, &want)
         }
         "prefilter" => {
             let state = filter_state(plugin.pre_filter(&pod, &mut snapshot))?;
             let counts = state.map(|state| state.counts(snapshot.topology())).unwrap_or_default();
-            same_counts(&counts, case.expect())
+            check_counts(&counts, case.expect())
         }
         "score" => {
             let mut scores = vec![0; ids.len()];
@@ -50,7 +49,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                 scores = ids.iter().copied().map(score).collect();
                 plugin.normalize(&state, &mut scores);
             }
-            fixtures::same_scores(&snapshot, &ids, &scores, &case.expect()["scores"])
+            fixtures::check_scores(&snapshot, &ids, &scores, &case.expect()["scores"])
         }
         _ => case.unknown_kind(),
     }
@@ -64,21 +63,21 @@ fn filter_state(filtered: PreFiltered<FilterState>) -> Result<Option<FilterState
     }
 }
 
-fn same_counts(counts: &[(OrderedMap<Str, i64>, [i64; 2])], expect: &Value) -> Result<(), String> {
-    let mut wanted = Vec::new();
-    for one in fixtures::list(&expect["counts"]) {
+fn check_counts(counts: &[(OrderedMap<Str, i64>, [i64; 2])], expect: &Value) -> Result<(), String> {
+    let mut expected = Vec::new();
+    for entry in fixtures::list(&expect["counts"]) {
         let mut values = OrderedMap::new();
-        for (value, pods) in fixtures::pairs(one) {
+        for (value, pods) in fixtures::pairs(entry) {
             values.insert(Str::from(value.as_str()), fixtures::number(pods)?);
         }
-        wanted.push(values);
+        expected.push(values);
     }
     let found: Vec<_> = counts.iter().map(|(values, _)| values.clone()).collect();
-    same("counts", &found, &wanted)?;
+    check_eq("counts", &found, &expected)?;
     for (pair, (_, found)) in fixtures::list(&expect["min_two"]).zip(counts) {
         for (want, got) in fixtures::list(pair).zip(found) {
-            // No second domain: upstream shows the greatest 32-bit number there.
-            same("least counts", got, &want.as_i64().unwrap_or(i64::from(i32::MAX)))?;
+            // Without a second domain, upstream reports `i32::MAX`.
+            check_eq("least counts", got, &want.as_i64().unwrap_or(i64::from(i32::MAX)))?;
         }
     }
     Ok(())
@@ -90,7 +89,7 @@ fn candidates(input: &Value, snapshot: &Snapshot) -> Result<Vec<NodeId>, String>
 }
 
 /// Nodes, the other nodes, the existing pods, and a Service for pods without constraints.
-fn stage(input: &Value) -> Result<Snapshot, String> {
+fn build_snapshot(input: &Value) -> Result<Snapshot, String> {
     let mut nodes: Vec<Node> = Vec::new();
     for (name, value) in
         fixtures::pairs(&input["nodes"]).chain(fixtures::pairs(&input["other_nodes"]))
@@ -111,7 +110,7 @@ fn stage(input: &Value) -> Result<Snapshot, String> {
     }
     let mut snapshot = fixtures::snapshot(nodes, pods);
     if fixtures::list(&input["pod"]["constraints"]).next().is_none() {
-        // The system's defaults hold for pods of a Service; the tests' Service selects the pod.
+        // The default constraints apply to pods that a Service selects.
         let mut service = Service::default();
         service.spec.selector = fixtures::labels(&input["pod"]["labels"]);
         snapshot.selectors.set_service(&ObjectKey::new("", "s"), Some(&service));
@@ -143,11 +142,11 @@ fn pod(input: &Value) -> Result<Pod, String> {
 }
 
 fn constraint(value: &Value) -> Result<TopologySpreadConstraint, String> {
-    let whole = |value: &Value| i32::try_from(fixtures::number(value)?).map_err(|e| e.to_string());
+    let int = |value: &Value| i32::try_from(fixtures::number(value)?).map_err(|e| e.to_string());
     let policy = |field: &str| value.get(field).and_then(Value::as_str).map(Str::from);
-    let min_domains = value.get("minDomains").filter(|v| !v.is_null()).map(whole);
+    let min_domains = value.get("minDomains").filter(|v| !v.is_null()).map(int);
     Ok(TopologySpreadConstraint {
-        max_skew: whole(&value["maxSkew"])?,
+        max_skew: int(&value["maxSkew"])?,
         topology_key: text_or(value, "key", "").into(),
         when_unsatisfiable: text_or(value, "when", "").into(),
         label_selector: label_selector(&value["selector"])?,
@@ -178,8 +177,9 @@ fn label_selector(value: &Value) -> Result<Option<LabelSelector>, String> {
         } else {
             (&item["key"], item.get("op").unwrap_or(&item["operator"]), &item["values"])
         };
-        let wanted = fixtures::requirement((key, op, values), "").map_err(|e| format!("{e:?}"))?;
-        selector.match_expressions.push(wanted);
+        let requirement =
+            fixtures::requirement((key, op, values), "").map_err(|e| format!("{e:?}"))?;
+        selector.match_expressions.push(requirement);
     }
     Ok(Some(selector))
 }

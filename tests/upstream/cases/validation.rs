@@ -5,20 +5,19 @@ use prova::api::validation::{self, ErrorType, FieldError};
 use prova::api::{IntOrString, Kind, Object};
 use serde_json::{Value, json};
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
         "name_check" => name_check(input, expect),
         "int_or_percent" => int_or_percent(input, expect),
-        "object" => object(input, expect),
+        "object" => check_object(input, expect),
         "url_covers" => {
             let text = |field| text_or(input, field, "");
             let covers = prova::api::rbac::url_covers(text("owner"), text("requested"));
-            same("covers", &Some(covers), &expect["covers"].as_bool())
+            check_eq("covers", &Some(covers), &expect["covers"].as_bool())
         }
         _ => case.unknown_kind(),
     }
@@ -46,7 +45,7 @@ fn name_check(input: &Value, expect: &Value) -> Result<(), String> {
         }
         _ => None,
     };
-    let wanted = match text_or(expect, "all", "") {
+    let expected = match text_or(expect, "all", "") {
         "accepted" => true,
         "rejected" => false,
         other => return Err(format!("unknown expectation {other:?}")),
@@ -57,7 +56,7 @@ fn name_check(input: &Value, expect: &Value) -> Result<(), String> {
             (_, Some(value), _, Some(check)) => check(value),
             _ => return Err(format!("no check of {value} as {validator}")),
         };
-        same(&format!("{value} accepted"), &accepted, &wanted)?;
+        check_eq(&format!("{value} accepted"), &accepted, &expected)?;
     }
     Ok(())
 }
@@ -65,15 +64,15 @@ fn name_check(input: &Value, expect: &Value) -> Result<(), String> {
 fn int_or_percent(input: &Value, expect: &Value) -> Result<(), String> {
     let value: IntOrString =
         serde_json::from_value(input["value"].clone()).map_err(|e| e.to_string())?;
-    let total = input["total"].as_i64().and_then(|it| i32::try_from(it).ok()).unwrap_or(0);
+    let total = input["total"].as_i64().and_then(|total| i32::try_from(total).ok()).unwrap_or(0);
     let got = value.scaled(total, input["roundUp"] == true);
     if expect["error"] == true {
-        return same("error", &got.is_err(), &true);
+        return check_eq("error", &got.is_err(), &true);
     }
-    same("value", &got.ok().map(i64::from), &expect["int"].as_i64())
+    check_eq("value", &got.ok().map(i64::from), &expect["int"].as_i64())
 }
 
-/// The objects over which fragments are laid.
+/// The base object into which a case's fragment is merged.
 fn base(kind: &str) -> Value {
     match kind {
         "Pod" => json!({
@@ -84,24 +83,24 @@ fn base(kind: &str) -> Value {
     }
 }
 
-/// Fields of `from` take the place of those in `into`; lists are taken whole.
-fn lay_over(into: &mut Value, from: &Value) {
+/// Merges objects recursively. Lists are replaced.
+fn merge_into(into: &mut Value, from: &Value) {
     match (into, from) {
         (Value::Object(into), Value::Object(from)) => {
             for (name, value) in from {
-                lay_over(into.entry(name.clone()).or_insert(Value::Null), value);
+                merge_into(into.entry(name.clone()).or_insert(Value::Null), value);
             }
         }
         (into, from) => *into = from.clone(),
     }
 }
 
-fn object(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_object(input: &Value, expect: &Value) -> Result<(), String> {
     let name = text_or(input, "kind", "");
     let kind: Kind = name.parse().map_err(|()| format!("unknown kind {name}"))?;
-    let read = |fragment: &Value, whole: bool| {
-        let mut json = if whole { json!({}) } else { base(name) };
-        lay_over(&mut json, fragment);
+    let read = |fragment: &Value, is_complete: bool| {
+        let mut json = if is_complete { json!({}) } else { base(name) };
+        merge_into(&mut json, fragment);
         Object::from_json(kind, json)
     };
     let new = match (input.get("overlay"), input.get("object")) {
@@ -111,7 +110,7 @@ fn object(input: &Value, expect: &Value) -> Result<(), String> {
     };
     let new = match new {
         Ok(new) => new,
-        Err(error) => return unreadable(&error.to_string(), expect),
+        Err(error) => return check_decode_error(&error.to_string(), expect),
     };
     let errors = match input.get("update_from") {
         Some(old) => {
@@ -121,18 +120,17 @@ fn object(input: &Value, expect: &Value) -> Result<(), String> {
         None => validation::validate_create(&new),
     };
     if expect["valid"] == true {
-        return same("errors", &errors, &Vec::new());
+        return check_eq("errors", &errors, &Vec::new());
     }
-    let wanted = &expect["error"];
-    if errors.iter().any(|error| is_meant(error, wanted)) {
+    let expected = &expect["error"];
+    if errors.iter().any(|error| error_matches(error, expected)) {
         return Ok(());
     }
     let errors: Vec<String> = errors.iter().map(ToString::to_string).collect();
-    Err(format!("got {errors:?}, expected {wanted}"))
+    Err(format!("got {errors:?}, expected {expected}"))
 }
 
-/// Whether an error is the one that the case names.
-fn is_meant(error: &FieldError, wanted: &Value) -> bool {
+fn error_matches(error: &FieldError, expected: &Value) -> bool {
     let kind = match error.kind {
         ErrorType::Required => "Required",
         ErrorType::Invalid => "Invalid",
@@ -143,25 +141,26 @@ fn is_meant(error: &FieldError, wanted: &Value) -> bool {
         ErrorType::TooMany => "TooMany",
         ErrorType::NotFound => "NotFound",
     };
-    let field = wanted["field"].as_str();
+    let field = expected["field"].as_str();
     field.is_none_or(|field| error.path == field)
-        && wanted["kind"].as_str().is_none_or(|wanted| wanted == kind)
-        && wanted["contains"].as_str().is_none_or(|part| error.to_string().contains(part))
+        && expected["kind"].as_str().is_none_or(|expected| expected == kind)
+        && expected["contains"].as_str().is_none_or(|part| error.to_string().contains(part))
 }
 
-/// An object without a field that its type needs, or with a word that an enumeration does not
-/// know, is refused when it is read. An empty word is one that is missing.
-fn unreadable(error: &str, expect: &Value) -> Result<(), String> {
+/// A missing required field or an unknown enum value is rejected during decoding. An empty value counts as
+/// missing.
+fn check_decode_error(error: &str, expect: &Value) -> Result<(), String> {
     let field = text_or(&expect["error"], "field", "").rsplit('.').next().unwrap_or("");
     if !field.is_empty() && error.contains(&format!("missing field `{field}`")) {
         return Ok(());
     }
-    let (wanted, kind) = (text_or(&expect["error"], "contains", ""), &expect["error"]["kind"]);
+    let (expected, kind) = (text_or(&expect["error"], "contains", ""), &expect["error"]["kind"]);
     let unknown = error.split_once("unknown variant `").and_then(|(_, rest)| rest.split_once('`'));
     let fits = |word: &str| {
-        let is_missing = word.is_empty() && (kind == "Required" || wanted.starts_with("Required"));
-        let is_unknown = kind == "NotSupported" || wanted == "Unsupported value";
-        is_missing || is_unknown || wanted.contains(&format!("value: {word:?}"))
+        let is_missing =
+            word.is_empty() && (kind == "Required" || expected.starts_with("Required"));
+        let is_unknown = kind == "NotSupported" || expected == "Unsupported value";
+        is_missing || is_unknown || expected.contains(&format!("value: {word:?}"))
     };
     if unknown.is_some_and(|(word, _)| fits(word)) {
         return Ok(());

@@ -1,4 +1,4 @@
-//! `k8s/volume_binding`: which volume a claim gets, and where a pod can have its claims.
+//! `k8s/volume_binding`: matching claims to volumes, and the scheduler's VolumeBinding filter.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,36 +13,38 @@ use prova::scheduler::plugins::volume_binding::VolumeBinding;
 use prova::scheduler::volume_binder::VolumeChoice;
 use serde_json::{Value, json};
 
-use super::case::{Case, same, text_or};
+use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures::{self, list};
-use super::world::World;
+use super::world::ControllerHarness;
 
-/// Runs one case.
-pub(crate) fn run(case: &Case) -> Result<(), String> {
+pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    let volumes: Result<Vec<Arc<PersistentVolume>>, String> =
-        list(&input["volumes"]).map(|own| read(Kind::PersistentVolume, volume(own))).collect();
+    let volumes: Result<Vec<Arc<PersistentVolume>>, String> = list(&input["volumes"])
+        .map(|raw| parse_object(Kind::PersistentVolume, volume(raw)))
+        .collect();
     let volumes = volumes?;
-    let one = || read::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim(&input["claim"]));
+    let read_claim = || {
+        parse_object::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim(&input["claim"]))
+    };
     match case.kind() {
         "match" => {
-            let found = best_match(one()?.as_ref(), volumes.iter(), input["waits"] == true);
-            let found = found.map(|own| own.metadata.name.as_str());
-            same("volume", &found, &expect["volume"].as_str())
+            let found = best_match(read_claim()?.as_ref(), volumes.iter(), input["waits"] == true);
+            let found = found.map(|volume| volume.metadata.name.as_str());
+            check_eq("volume", &found, &expect["volume"].as_str())
         }
         "satisfies" => {
-            let claim = one()?;
-            let got = volumes.first().map(|own| own.mismatch(&claim).is_none());
-            same("satisfies", &got, &expect["satisfies"].as_bool())
+            let claim = read_claim()?;
+            let got = volumes.first().map(|volume| volume.mismatch(&claim).is_none());
+            check_eq("satisfies", &got, &expect["satisfies"].as_bool())
         }
-        "pod" => place(input, volumes, expect),
+        "pod" => check_pod_filter(input, volumes, expect),
         "sync" => sync(input, volumes, expect),
         _ => case.unknown_kind(),
     }
 }
 
-fn read<R: Resource>(kind: Kind, json: Value) -> Result<Arc<R>, String> {
-    let mut object = Object::from_json(kind, json).map_err(|why| why.to_string())?;
+fn parse_object<R: Resource>(kind: Kind, json: Value) -> Result<Arc<R>, String> {
+    let mut object = Object::from_json(kind, json).map_err(|error| error.to_string())?;
     object.complete();
     object.as_kind::<R>().cloned().ok_or_else(|| format!("not a {kind}"))
 }
@@ -59,7 +61,7 @@ fn modes(value: &Value) -> Vec<&str> {
     list(value).map(long).collect()
 }
 
-/// The identity that stands for a short text; none for none.
+/// Derives a UID from a short string; null if it is empty or absent.
 fn uid(value: &Value) -> Value {
     let bits = value
         .as_str()
@@ -69,13 +71,12 @@ fn uid(value: &Value) -> Value {
     if bits == 0 { Value::Null } else { prova::api::Uid::new(bits).to_string().into() }
 }
 
-/// The JSON without the fields that are null.
-fn stated(json: Value) -> Value {
+fn without_nulls(json: Value) -> Value {
     let Value::Object(fields) = json else { return json };
     fields
         .into_iter()
-        .filter(|(_, own)| !own.is_null())
-        .map(|(key, own)| (key, stated(own)))
+        .filter(|(_, value)| !value.is_null())
+        .map(|(key, value)| (key, without_nulls(value)))
         .collect()
 }
 
@@ -83,18 +84,18 @@ fn stated(json: Value) -> Value {
 /// attributes?, leaving?}`
 fn volume(value: &Value) -> Value {
     let near = value["near"].as_object().map(|near| {
-        let of = |(key, value): (&String, &Value)| {
+        let convert = |(key, value): (&String, &Value)| {
             json!({"key": key, "operator": "In", "values": [value]})
         };
-        let expressions: Vec<Value> = near.iter().map(of).collect();
+        let expressions: Vec<Value> = near.iter().map(convert).collect();
         json!({"required": {"nodeSelectorTerms": [{"matchExpressions": expressions}]}})
     });
-    let owner = value["claim"].as_array().map(|own| {
-        json!({"namespace": "myns", "name": own[0], "uid": uid(own.get(1).unwrap_or(&Value::Null))})
+    let owner = value["claim"].as_array().map(|raw| {
+        json!({"namespace": "myns", "name": raw[0], "uid": uid(raw.get(1).unwrap_or(&Value::Null))})
     });
-    let leaving = (value["leaving"] == true).then_some("2026-01-01T00:00:00Z");
-    stated(json!({
-        "metadata": {"name": value["name"], "labels": value["labels"], "deletionTimestamp": leaving},
+    let deleted_at = (value["leaving"] == true).then_some("2026-01-01T00:00:00Z");
+    without_nulls(json!({
+        "metadata": {"name": value["name"], "labels": value["labels"], "deletionTimestamp": deleted_at},
         "spec": {"capacity": {"storage": value["size"]}, "accessModes": modes(&value["modes"]),
             "storageClassName": value["class"], "claimRef": owner, "nodeAffinity": near,
             "volumeMode": (value["block"] == true).then_some("Block"),
@@ -108,7 +109,7 @@ fn volume(value: &Value) -> Value {
 fn claim(value: &Value) -> Value {
     let selector = value["selector"].as_object().map(|labels| json!({"matchLabels": labels}));
     let complete = (value["complete"] == true).then_some("yes");
-    stated(json!({
+    without_nulls(json!({
         "metadata": {"namespace": "myns", "name": value["name"], "uid": uid(&value["uid"]),
             "annotations": {"pv.kubernetes.io/bind-completed": complete,
                 "volume.kubernetes.io/selected-node": value["selected_node"]}},
@@ -123,51 +124,55 @@ fn claim(value: &Value) -> Value {
 /// `{name, provisioner?, waits?, only?: {label: [values]}}`
 fn class(value: &Value) -> Value {
     let only = value["only"].as_object().map(|only| {
-        let of = |(key, values): (&String, &Value)| json!({"key": key, "values": values});
-        json!([{"matchLabelExpressions": only.iter().map(of).collect::<Vec<_>>()}])
+        let convert = |(key, values): (&String, &Value)| json!({"key": key, "values": values});
+        json!([{"matchLabelExpressions": only.iter().map(convert).collect::<Vec<_>>()}])
     });
     let mode = if value["waits"] == true { "WaitForFirstConsumer" } else { "Immediate" };
-    stated(json!({"metadata": {"name": value["name"]}, "provisioner": value["provisioner"],
+    without_nulls(json!({"metadata": {"name": value["name"]}, "provisioner": value["provisioner"],
         "volumeBindingMode": mode, "allowedTopologies": only}))
 }
 
-/// A pod with these claims on a node: what the plugin says, and what the claims would get.
-fn place(input: &Value, volumes: Vec<Arc<PersistentVolume>>, expect: &Value) -> Result<(), String> {
+/// Checks the plugin's result for a pod on a node, and the volumes chosen for its claims.
+fn check_pod_filter(
+    input: &Value,
+    volumes: Vec<Arc<PersistentVolume>>,
+    expect: &Value,
+) -> Result<(), String> {
     let node = &input["node"];
     let node = fixtures::node(text_or(node, "name", "node1"), fixtures::labels(&node["labels"]));
     let mut snapshot = fixtures::snapshot(vec![node], Vec::new());
-    for own in volumes {
-        snapshot.claims.set_volume(&own.metadata.name.clone(), Some(own));
+    for volume in volumes {
+        snapshot.claims.set_volume(&volume.metadata.name.clone(), Some(volume));
     }
-    for own in list(&input["classes"]) {
-        let own = read::<StorageClass>(Kind::StorageClass, class(own))?;
-        snapshot.claims.set_class(&own.metadata.name.clone(), Some(own));
+    for raw in list(&input["classes"]) {
+        let storage_class = parse_object::<StorageClass>(Kind::StorageClass, class(raw))?;
+        snapshot.claims.set_class(&storage_class.metadata.name.clone(), Some(storage_class));
     }
-    for own in list(&input["claims"]) {
-        let own = read::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim(own))?;
-        snapshot.claims.set_claim(own.metadata.key(), Some(own));
+    for raw in list(&input["claims"]) {
+        let pvc = parse_object::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim(raw))?;
+        snapshot.claims.set_claim(pvc.metadata.key(), Some(pvc));
     }
     let mounted = if input["mounts"].is_null() { &input["claims"] } else { &input["mounts"] };
-    let mount = |own: &Value| {
-        let name = own.as_str().unwrap_or_else(|| text_or(own, "name", ""));
+    let mount = |raw: &Value| {
+        let name = raw.as_str().unwrap_or_else(|| text_or(raw, "name", ""));
         json!({"name": name, "persistentVolumeClaim": {"claimName": name}})
     };
     let mounts: Vec<Value> = list(mounted).map(mount).collect();
     let pod =
         json!({"metadata": {"namespace": "myns", "name": "pod"}, "spec": {"volumes": mounts}});
-    let pod = read::<prova::api::Pod>(Kind::Pod, pod)?;
-    let info = fixtures::info(prova::api::Pod::clone(&pod));
+    let pod = parse_object::<prova::api::Pod>(Kind::Pod, pod)?;
+    let info = fixtures::pod_info(prova::api::Pod::clone(&pod));
     let state = match VolumeBinding.pre_filter(&info, &mut snapshot) {
-        PreFiltered::Skip => return same("filter", &json!("skipped"), &expect["filter"]),
+        PreFiltered::Skip => return check_eq("filter", &json!("skipped"), &expect["filter"]),
         PreFiltered::Rejected(refusal) => {
-            return same("refused", &json!(refusal.reason.texts()), &expect["refused"]);
+            return check_eq("refused", &json!(refusal.reason.texts()), &expect["refused"]);
         }
         PreFiltered::Ready(state) | PreFiltered::Only(state, _) => state,
     };
     let id = snapshot.order()[0];
     let verdict = VolumeBinding.filter(&state, &info, snapshot.node(id));
     let reasons = verdict.err().map(|refusal| refusal.reason.texts()).unwrap_or_default();
-    same("filter", &json!(reasons), &expect["filter"])?;
+    check_eq("filter", &json!(reasons), &expect["filter"])?;
     if !expect["gets"].is_object() {
         return Ok(());
     }
@@ -175,46 +180,46 @@ fn place(input: &Value, volumes: Vec<Arc<PersistentVolume>>, expect: &Value) -> 
     let labels = info.labels().cloned().unwrap_or_default();
     let choices = state.choose(&info.name, &labels).unwrap_or_default();
     let name = |choice: VolumeChoice| match choice {
-        VolumeChoice::Volume(own) => own.metadata.name.clone(),
+        VolumeChoice::Volume(volume) => volume.metadata.name.clone(),
         VolumeChoice::Provision => Str::from("new"),
     };
-    let claims = state.waiting.iter().map(|own| own.claim.metadata.name.to_string());
+    let claims = state.waiting.iter().map(|pending| pending.claim.metadata.name.to_string());
     let got: BTreeMap<String, String> =
-        claims.zip(choices.into_iter().map(|own| name(own).to_string())).collect();
-    same("volumes", &json!(got), &expect["gets"])
+        claims.zip(choices.into_iter().map(|choice| name(choice).to_string())).collect();
+    check_eq("volumes", &json!(got), &expect["gets"])
 }
 
-/// The binder looks at the first claim, or at the first volume.
+/// Runs one binder sync on the case's claim or first volume.
 fn sync(input: &Value, volumes: Vec<Arc<PersistentVolume>>, expect: &Value) -> Result<(), String> {
-    let mut world = World::new();
-    let first = volumes.first().map(|own| own.metadata.name.clone()).unwrap_or_default();
-    volumes.into_iter().for_each(|own| world.put(Object::PersistentVolume(own)));
-    for own in list(&input["classes"]) {
-        world.put(Object::StorageClass(read(Kind::StorageClass, class(own))?));
+    let mut world = ControllerHarness::new();
+    let first = volumes.first().map(|volume| volume.metadata.name.clone()).unwrap_or_default();
+    volumes.into_iter().for_each(|volume| world.put(Object::PersistentVolume(volume)));
+    for raw in list(&input["classes"]) {
+        world.put(Object::StorageClass(parse_object(Kind::StorageClass, class(raw))?));
     }
-    let mut looked_at = VolumeBinderKey::Volume(ObjectKey::new("", first));
-    for own in list(&input["claims"]) {
-        let own = read::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim(own))?;
+    let mut sync_key = VolumeBinderKey::Volume(ObjectKey::new("", first));
+    for raw in list(&input["claims"]) {
+        let pvc = parse_object::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim(raw))?;
         if text_or(input, "look_at", "claim") == "claim" {
-            looked_at = VolumeBinderKey::Claim(own.metadata.key());
+            sync_key = VolumeBinderKey::Claim(pvc.metadata.key());
         }
-        world.put(Object::PersistentVolumeClaim(own));
+        world.put(Object::PersistentVolumeClaim(pvc));
     }
-    world.look(&mut VolumeBinderController, &looked_at);
-    let told: Vec<&str> = world.said.iter().map(|own| own.reason.as_str()).collect();
-    same("events", &json!(told), &expect["events"])?;
+    world.sync(&mut VolumeBinderController, &sync_key);
+    let reasons: Vec<&str> = world.events.iter().map(|event| event.reason.as_str()).collect();
+    check_eq("events", &json!(reasons), &expect["events"])?;
     let claims = world.caches.all::<PersistentVolumeClaim>().iter();
-    let claims = claims.map(|own| {
+    let claims = claims.map(|pvc| {
         json!([
-            own.metadata.name.as_str(),
-            own.spec.volume_name.as_str(),
-            own.status.phase.as_str()
+            pvc.metadata.name.as_str(),
+            pvc.spec.volume_name.as_str(),
+            pvc.status.phase.as_str()
         ])
     });
-    same("claims", &Value::from(claims.collect::<Vec<_>>()), &expect["claims"])?;
-    let volumes = world.caches.all::<PersistentVolume>().iter().map(|own| {
-        let owner = own.claim().map(|key| key.name.to_string()).unwrap_or_default();
-        json!([own.metadata.name.as_str(), owner, own.status.phase.as_str()])
+    check_eq("claims", &Value::from(claims.collect::<Vec<_>>()), &expect["claims"])?;
+    let volumes = world.caches.all::<PersistentVolume>().iter().map(|volume| {
+        let owner = volume.claim().map(|key| key.name.to_string()).unwrap_or_default();
+        json!([volume.metadata.name.as_str(), owner, volume.status.phase.as_str()])
     });
-    same("volumes", &Value::from(volumes.collect::<Vec<_>>()), &expect["volumes"])
+    check_eq("volumes", &Value::from(volumes.collect::<Vec<_>>()), &expect["volumes"])
 }

@@ -1,4 +1,4 @@
-//! A small world for one controller: it sees what there is at once, and every call is answered at once.
+//! A harness for one controller, with immediate cache updates and API responses.
 
 use std::collections::BTreeMap;
 
@@ -12,56 +12,51 @@ use prova::controllers::informers::Caches;
 use prova::kernel::SimTime;
 use prova::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason, WatchChange};
 
-/// More steps than any look needs.
-const STEPS_MAX: usize = 20;
+const MAX_STEPS: usize = 20;
 
-/// What there is, and what was done.
-pub(crate) struct World {
+pub(crate) struct ControllerHarness {
     pub(crate) caches: Caches,
     pub(crate) config: Config,
     pub(crate) now: SimTime,
-    /// Objects that the API server has and the controller has not seen.
-    pub(crate) unseen: BTreeMap<(Kind, ObjectKey), Object>,
+    /// Objects that exist in the API server but not in the controller's cache.
+    pub(crate) uncached: BTreeMap<(Kind, ObjectKey), Object>,
     /// Every write: the verb and the object's name.
     pub(crate) writes: Vec<(&'static str, String)>,
-    /// Every Event.
-    pub(crate) said: Vec<PendingEvent>,
+    pub(crate) events: Vec<PendingEvent>,
 }
 
-impl World {
-    /// An empty world.
+impl ControllerHarness {
     pub(crate) fn new() -> Self {
-        World {
+        ControllerHarness {
             caches: Caches::new(),
             config: Config::default(),
             now: SimTime::from_secs(1_000_000),
-            unseen: BTreeMap::new(),
+            uncached: BTreeMap::new(),
             writes: Vec::new(),
-            said: Vec::new(),
+            events: Vec::new(),
         }
     }
 
-    fn show(&mut self, kind: Kind, change: WatchChange) {
+    fn apply_to_cache(&mut self, kind: Kind, change: WatchChange) {
         let id = InformerId(u16::try_from(kind.index()).unwrap_or(u16::MAX));
         self.caches.apply(id, InformerUpdate::Change(change), &mut |_, _| {});
     }
 
-    /// An object comes or changes.
+    /// Adds or updates an object.
     pub(crate) fn put(&mut self, object: Object) {
-        self.show(object.kind(), WatchChange::Modified(object));
+        self.apply_to_cache(object.kind(), WatchChange::Modified(object));
     }
 
-    /// An object goes.
     pub(crate) fn remove(&mut self, kind: Kind, key: &ObjectKey) {
         if let Some(object) = self.caches.object(kind, key) {
-            self.show(kind, WatchChange::Deleted(object));
+            self.apply_to_cache(kind, WatchChange::Deleted(object));
         }
     }
 
-    /// Lets `controller` look at `key` until it is done.
-    pub(crate) fn look<C: Controller>(&mut self, controller: &mut C, key: &C::Key) {
+    /// Reconciles `key` until the controller is done.
+    pub(crate) fn sync<C: Controller>(&mut self, controller: &mut C, key: &C::Key) {
         let mut before = None;
-        for _ in 0..STEPS_MAX {
+        for _ in 0..MAX_STEPS {
             let now = Time(self.now);
             let view =
                 ControllerView { now, event: None, caches: &self.caches, config: &self.config };
@@ -69,22 +64,22 @@ impl World {
                 None => controller.reconcile(&view, key),
                 Some((progress, answers)) => controller.resume(&view, key, progress, answers),
             };
-            self.said.extend(plan.events);
+            self.events.extend(plan.events);
             let answers: Vec<CallResult> =
-                plan.calls.into_iter().map(|call| self.answer(call)).collect();
+                plan.calls.into_iter().map(|call| self.handle_call(call)).collect();
             let NextStep::Resume(progress) = plan.next else { return };
             before = Some((progress, answers));
         }
-        panic!("not done after {STEPS_MAX} steps");
+        panic!("not done after {MAX_STEPS} steps");
     }
 
     fn find(&self, kind: Kind, key: &ObjectKey) -> Result<Object, Status> {
-        let unseen = self.unseen.get(&(kind, key.clone())).cloned();
+        let uncached = self.uncached.get(&(kind, key.clone())).cloned();
         let missing = || Status::new(StatusReason::NotFound, "not found");
-        unseen.or_else(|| self.caches.object(kind, key)).ok_or_else(missing)
+        uncached.or_else(|| self.caches.object(kind, key)).ok_or_else(missing)
     }
 
-    fn answer(&mut self, call: ApiCall) -> CallResult {
+    fn handle_call(&mut self, call: ApiCall) -> CallResult {
         let refused = || Err(Status::new(StatusReason::BadRequest, "nobody asks for this here"));
         match call {
             ApiCall::Get { kind, key } => self.find(kind, &key).map(ApiOk::Object),
@@ -98,9 +93,9 @@ impl World {
                 let Patch::Status(new) = *patch else { return refused() };
                 object.take_status(&new);
                 let fails =
-                    matches!(&object, Object::Pod(own) if own.status.phase == PodPhase::Failed);
-                let what = if fails { "patch" } else { "other patch" };
-                self.writes.push((what, key.name.to_string()));
+                    matches!(&object, Object::Pod(pod) if pod.status.phase == PodPhase::Failed);
+                let verb = if fails { "patch" } else { "other patch" };
+                self.writes.push((verb, key.name.to_string()));
                 self.put(object.clone());
                 Ok(ApiOk::Object(object))
             }

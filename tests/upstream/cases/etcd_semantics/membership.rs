@@ -1,19 +1,22 @@
-//! Steps of a dialogue that are several changes of the members.
+//! Steps that consist of several membership changes.
 
 use serde_json::{Value, json};
 
-use super::answer;
-use super::server::Server;
+use super::execute_step;
+use super::server::ReplayServer;
 
-/// A new member joins as a learner, catches up and gets its vote.
-pub(super) fn add_learner_and_promote(server: &mut Server, args: &Value) -> Result<Value, String> {
+/// Adds a learner, lets it catch up, and promotes it.
+pub(super) fn add_learner_and_promote(
+    server: &mut ReplayServer,
+    args: &Value,
+) -> Result<Value, String> {
     let name = &args["as_"];
     for (op, args) in [
         ("member_add", json!({"learner": true, "as_": name})),
         ("start", json!({"member": name})),
         ("member_promote", json!({"target": name})),
     ] {
-        let got = answer(server, op, &args)?;
+        let got = execute_step(server, op, &args)?;
         if got["ok"] == false {
             return Ok(got);
         }

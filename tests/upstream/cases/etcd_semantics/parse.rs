@@ -1,4 +1,4 @@
-//! From the steps of the file to etcd's vocabulary.
+//! Converts recorded steps to etcd requests.
 
 use prova::wire::etcd::{
     AlarmAction, AlarmRequest, CompactRequest, Compare, CompareOp, CompareTarget,
@@ -10,10 +10,9 @@ use serde_json::Value;
 
 use crate::cases::case::text_or;
 
-/// The leases of a dialogue in order of creation: the first is called L1.
+/// The case's leases in creation order. The first is named L1.
 pub(super) type Leases = [LeaseId];
 
-/// One step that is a request.
 pub(super) fn request(op: &str, args: &Value, leases: &Leases) -> Result<EtcdRequest, String> {
     Ok(match op {
         "get" => EtcdRequest::Range(range(args)?),
@@ -48,7 +47,7 @@ fn alarm(action: AlarmAction) -> EtcdRequest {
 }
 
 fn range(args: &Value) -> Result<RangeRequest, String> {
-    let mut range = RangeRequest::new(interval(args));
+    let mut range = RangeRequest::new(key_range(args));
     range.revision = number(args, "rev");
     range.limit = number(args, "limit");
     range.sort_order = match text_or(args, "order", "NONE") {
@@ -87,7 +86,7 @@ fn put(args: &Value, leases: &Leases) -> Result<PutRequest, String> {
 }
 
 fn delete(args: &Value) -> DeleteRangeRequest {
-    DeleteRangeRequest { range: interval(args), prev_kv: flag(args, "prev_kv") }
+    DeleteRangeRequest { range: key_range(args), prev_kv: flag(args, "prev_kv") }
 }
 
 fn txn(args: &Value, leases: &Leases) -> Result<TxnRequest, String> {
@@ -129,10 +128,9 @@ fn compare(args: &Value, leases: &Leases) -> Result<Compare, String> {
         "lease" => CompareTarget::Lease(lease(args, "value", leases)?),
         other => return Err(format!("unknown field {other:?} to compare")),
     };
-    Ok(Compare { range: interval(args), op, target })
+    Ok(Compare { range: key_range(args), op, target })
 }
 
-/// A watch that is to be opened.
 pub(super) fn watch(args: &Value) -> Result<WatchCreate, String> {
     let mut filters = WatchFilters::default();
     let named = args.get("filters").and_then(Value::as_array).cloned().unwrap_or_default();
@@ -148,11 +146,11 @@ pub(super) fn watch(args: &Value) -> Result<WatchCreate, String> {
         prev_kv: flag(args, "prev_kv"),
         progress_notify: flag(args, "progress_notify"),
         filters,
-        ..WatchCreate::new(interval(args))
+        ..WatchCreate::new(key_range(args))
     })
 }
 
-fn interval(args: &Value) -> KeyRange {
+fn key_range(args: &Value) -> KeyRange {
     let key = text_or(args, "key", "");
     if flag(args, "prefix") {
         KeyRange::prefix(key)
@@ -163,14 +161,14 @@ fn interval(args: &Value) -> KeyRange {
     }
 }
 
-/// A lease by its name in the dialogue, or by a number of its own.
+/// Resolves a lease name such as `L1`, or a numeric ID.
 fn lease(args: &Value, field: &str, leases: &Leases) -> Result<LeaseId, String> {
     let Some(name) = args.get(field).and_then(Value::as_str) else {
         return Ok(args.get(field).and_then(Value::as_i64).unwrap_or(NO_LEASE));
     };
-    let place = name.strip_prefix('L').and_then(|n| n.parse::<usize>().ok());
-    let known = place.and_then(|n| leases.get(n.checked_sub(1)?)).copied();
-    known.ok_or_else(|| format!("unknown lease {name}"))
+    let position = name.strip_prefix('L').and_then(|n| n.parse::<usize>().ok());
+    let id = position.and_then(|n| leases.get(n.checked_sub(1)?)).copied();
+    id.ok_or_else(|| format!("unknown lease {name}"))
 }
 
 fn number(args: &Value, field: &str) -> i64 {
@@ -182,20 +180,20 @@ fn flag(args: &Value, field: &str) -> bool {
 }
 
 fn text(args: &Value, field: &str) -> String {
-    let value = expanded(&args[field]);
+    let value = expand_repeats(&args[field]);
     value.as_str().unwrap_or("").to_owned()
 }
 
 /// The value with every `{"repeat": text, "n": times}` in it written out.
-pub(super) fn expanded(value: &Value) -> Value {
+pub(super) fn expand_repeats(value: &Value) -> Value {
     if let (Some(text), Some(times)) = (value["repeat"].as_str(), value["n"].as_u64()) {
         return Value::String(text.repeat(usize::try_from(times).unwrap_or(0)));
     }
     if let Some(items) = value.as_array() {
-        return items.iter().map(expanded).collect();
+        return items.iter().map(expand_repeats).collect();
     }
     if let Some(fields) = value.as_object() {
-        return fields.iter().map(|(name, value)| (name.clone(), expanded(value))).collect();
+        return fields.iter().map(|(name, value)| (name.clone(), expand_repeats(value))).collect();
     }
     value.clone()
 }

@@ -1,4 +1,4 @@
-//! The server of a dialogue: simulated members with Raft, disks and links, on their own stage.
+//! The simulated etcd cluster on which recorded sessions are replayed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,34 +13,31 @@ use prova::wire::etcd::{
 use serde_json::{Value, json};
 
 use super::{parse, show};
-use crate::etcd_harness::Stage;
+use crate::etcd_harness::EtcdHarness;
 
-/// Hosts for members that a dialogue adds.
+/// Spare hosts for members that a case adds.
 const SPARES: usize = 2;
 
 /// A member changes its cluster only when its peers have been connected for 5 s.
 const HEALTHY_AFTER_MS: u64 = 5500;
 
-/// One watch of a dialogue.
-struct Watch {
-    /// Its number on the stream; none once the stream is gone.
+struct CaseWatch {
+    /// `None` once the stream is closed.
     id: Option<WatchId>,
     unread: Vec<Arc<WatchResponse>>,
 }
 
-/// The server of a dialogue.
-pub(super) struct Server {
-    stage: Stage,
+pub(super) struct ReplayServer {
+    harness: EtcdHarness,
     config: EtcdConfig,
-    /// The members under the names of the dialogue: `leader`, `follower1`, `follower2` …, as they
-    /// were at its beginning.
+    /// Member indices by initial role: `leader`, `follower1`, `follower2` and so on.
     names: Vec<(String, usize)>,
     term: u64,
     leases: Vec<LeaseId>,
-    watches: BTreeMap<String, Watch>,
+    watches: BTreeMap<String, CaseWatch>,
 }
 
-impl Server {
+impl ReplayServer {
     /// A fresh server of one member.
     pub(super) fn new(flags: &[Value]) -> Result<Self, String> {
         let mut config = EtcdConfig::default();
@@ -59,21 +56,21 @@ impl Server {
     }
 
     fn with_members(members: usize, config: EtcdConfig) -> Self {
-        let mut stage = match members {
-            1 => Stage::new(1, config.clone(), 1),
-            _ => Stage::with_spares((members, SPARES), config.clone(), 1),
+        let mut harness = match members {
+            1 => EtcdHarness::new(1, config.clone(), 1),
+            _ => EtcdHarness::with_spares((members, SPARES), config.clone(), 1),
         };
-        stage.settle();
-        let leader = stage.leader().unwrap_or(0);
-        let followers = (0..members).filter(|place| *place != leader);
+        harness.wait_for_leader();
+        let leader = harness.leader().unwrap_or(0);
+        let followers = (0..members).filter(|index| *index != leader);
         let mut names = vec![("leader".to_owned(), leader)];
         names.extend((1..).map(|n| format!("follower{n}")).zip(followers));
-        let term = stage.member(leader).node().term();
-        Server { stage, config, names, term, leases: Vec::new(), watches: BTreeMap::new() }
+        let term = harness.member(leader).node().term();
+        ReplayServer { harness, config, names, term, leases: Vec::new(), watches: BTreeMap::new() }
     }
 
-    /// Begins anew with several members. The recorded cluster lived on from case to case, with `2`
-    /// under the key `a`.
+    /// Starts a new multi-member cluster. It sets `a` to `2`, which the recorded cluster retained between
+    /// cases.
     pub(super) fn cluster(&mut self, args: &Value) -> Result<Value, String> {
         let members = args["members"].as_u64().ok_or("cluster needs members")?;
         let mut config = self.config.clone();
@@ -83,19 +80,19 @@ impl Server {
         *self = Self::with_members(usize::try_from(members).map_err(|e| e.to_string())?, config);
         self.sleep(HEALTHY_AFTER_MS);
         let put = EtcdRequest::Put(PutRequest::new("a", "2"));
-        self.ask(self.member(None)?, put).map_err(|error| error.to_string())?;
+        self.call(self.member(None)?, put).map_err(|error| error.to_string())?;
         Ok(json!({"ok": true}))
     }
 
-    /// The member that a step is about; the leader when it names none.
+    /// The index of the named member; the leader by default.
     pub(super) fn member(&self, name: Option<&str>) -> Result<usize, String> {
         let name = match name {
             None | Some("old_leader") => "leader",
             Some("other") => "follower1",
             Some(name) => name,
         };
-        let found = self.names.iter().find(|(known, _)| known == name);
-        found.map(|(_, place)| *place).ok_or_else(|| format!("no member {name}"))
+        let found = self.names.iter().find(|(role, _)| role == name);
+        found.map(|(_, index)| *index).ok_or_else(|| format!("no member {name}"))
     }
 
     /// The leases granted so far.
@@ -103,24 +100,22 @@ impl Server {
         &self.leases
     }
 
-    /// Asks a member, and waits for its answer.
-    pub(super) fn ask(&mut self, place: usize, request: EtcdRequest) -> EtcdResult {
-        let (_, result) = self.stage.call(place, request);
+    pub(super) fn call(&mut self, index: usize, request: EtcdRequest) -> EtcdResult {
+        let (_, result) = self.harness.call(index, request);
         if let Ok(EtcdResponse::LeaseGrant(granted)) = &result {
             self.leases.push(granted.id);
         }
         result
     }
 
-    /// Hands leadership over; a Raft id is a place plus one.
+    /// A member's Raft ID is its index plus one.
     pub(super) fn move_leader(&mut self, args: &Value) -> Result<EtcdResult, String> {
         let to = self.member(args["to"].as_str())? as u64 + 1;
-        let place = self.member(args["member"].as_str())?;
-        Ok(self.ask(place, EtcdRequest::MoveLeader(to)))
+        let index = self.member(args["member"].as_str())?;
+        Ok(self.call(index, EtcdRequest::MoveLeader(to)))
     }
 
-    /// A question for the members, or a change of them. `target` names whom it is about, as the
-    /// dialogue does, or by a number; the last one that was added is called `new`.
+    /// Builds a member list or change request. `target` is a name or an ID; `new` is the member added last.
     pub(super) fn member_request(&self, op: &str, args: &Value) -> Result<EtcdRequest, String> {
         let added = self.names.len() as u64;
         let target = ["target", "id", "member"].into_iter().map(|field| &args[field]);
@@ -139,25 +134,26 @@ impl Server {
         })
     }
 
-    /// The cluster has added a member on the next spare host.
+    /// Names the member that was just added on the next spare host.
     pub(super) fn name_new_member(&mut self, name: Option<&str>) {
         self.names.push((name.unwrap_or("new").to_owned(), self.names.len()));
     }
 
     /// Starts a member that was killed, or one that was added, and waits until it serves.
     pub(super) fn start(&mut self, name: Option<&str>) -> Result<Value, String> {
-        let (place, slot) = (self.member(name)?, self.slot(name)?);
-        let leader = self.stage.leader();
-        let members = &mut self.stage.sim.world_mut().members;
-        let spare = members.get(place).ok_or("no spare host is left")?;
+        let (index, slot) = (self.member(name)?, self.slot(name)?);
+        let leader = self.harness.leader();
+        let members = &mut self.harness.sim.world_mut().members;
+        let spare = members.get(index).ok_or("no spare host is left")?;
         if spare.disk().log().last_index() == 0 {
-            let known = members[leader.ok_or("nobody leads")?].store().members();
-            let id = known.map(|it| it.id).find(|id| member_number(*id) == place as u64 + 1);
-            members[place] = spare.joining(NodeId(id.ok_or("it was not added")?));
+            let current = members[leader.ok_or("nobody leads")?].store().members();
+            let id =
+                current.map(|member| member.id).find(|id| member_number(*id) == index as u64 + 1);
+            members[index] = spare.joining(NodeId(id.ok_or("it was not added")?));
             members.iter_mut().for_each(Member::cut_log);
         }
-        self.stage.sim.restart(slot);
-        self.stage.settle();
+        self.harness.sim.restart(slot);
+        self.harness.wait_for_leader();
         self.sleep(1000);
         Ok(json!({"ok": true}))
     }
@@ -165,28 +161,27 @@ impl Server {
     /// Whether a member's process has ended by itself.
     pub(super) fn has_exited(&mut self, name: Option<&str>) -> Result<Value, String> {
         self.sleep(3000);
-        Ok(json!({"exited": self.stage.member(self.member(name)?).is_removed()}))
+        Ok(json!({"exited": self.harness.member(self.member(name)?).is_removed()}))
     }
 
-    /// Who leads, by the names of the dialogue.
     pub(super) fn leader(&self) -> Value {
-        let leader = self.stage.leader();
-        let name = self.names.iter().find(|(_, place)| Some(*place) == leader);
+        let leader = self.harness.leader();
+        let name = self.names.iter().find(|(_, index)| Some(*index) == leader);
         json!({"leader": name.map(|(name, _)| name.as_str())})
     }
 
-    /// How leader and term stand to those of the beginning, and whom a member takes for the leader.
+    /// Reports leader and term changes since the start, and the leader known to the named member.
     pub(super) fn status(&self, name: Option<&str>) -> Result<Value, String> {
-        let leader = self.stage.leader();
-        let term = leader.map_or(0, |place| self.stage.member(place).node().term());
-        let believed = self.stage.member(self.member(name)?).node().leader();
-        let is_believed = |place: usize| Some(self.stage.member(place).id()) == believed;
-        let believed = self.names.iter().find(|(_, place)| is_believed(*place));
+        let leader = self.harness.leader();
+        let term = leader.map_or(0, |index| self.harness.member(index).node().term());
+        let reported = self.harness.member(self.member(name)?).node().leader();
+        let is_reported = |index: usize| Some(self.harness.member(index).id()) == reported;
+        let reported = self.names.iter().find(|(_, index)| is_reported(*index));
         Ok(json!({
             "ok": true,
-            "leader": believed.map_or("none", |(name, _)| name.as_str()),
-            "same_leader": leader.is_some_and(|place| self.names[0].1 == place),
-            "leader_changed": leader.is_some_and(|place| self.names[0].1 != place),
+            "leader": reported.map_or("none", |(name, _)| name.as_str()),
+            "same_leader": leader.is_some_and(|index| self.names[0].1 == index),
+            "leader_changed": leader.is_some_and(|index| self.names[0].1 != index),
             "term_delta": term.saturating_sub(self.term),
         }))
     }
@@ -194,7 +189,7 @@ impl Server {
     /// Stops a member's process for a while, or until the dialogue resumes it.
     pub(super) fn pause(&mut self, args: &Value) -> Result<Value, String> {
         let slot = self.slot(args["member"].as_str())?;
-        self.stage.sim.pause(slot);
+        self.harness.sim.pause(slot);
         self.sleep(args["ms"].as_u64().ok_or("pause needs ms")?);
         if args["stays"] == true {
             Ok(json!({"ok": true}))
@@ -203,10 +198,10 @@ impl Server {
         }
     }
 
-    /// Lets a paused member go on, and take in what has waited for it.
+    /// Resumes a paused member and lets it process its queued messages.
     pub(super) fn resume(&mut self, name: Option<&str>) -> Result<Value, String> {
         let slot = self.slot(name)?;
-        self.stage.sim.resume(slot);
+        self.harness.sim.resume(slot);
         self.sleep(100);
         Ok(json!({"ok": true}))
     }
@@ -214,86 +209,81 @@ impl Server {
     /// Kills a member for good, or until `restart` names it.
     pub(super) fn kill(&mut self, name: Option<&str>) -> Result<Value, String> {
         let slot = self.slot(name)?;
-        self.stage.sim.crash(slot);
+        self.harness.sim.crash(slot);
         Ok(json!({"ok": true}))
     }
 
     /// Cuts the named members off from the others.
     pub(super) fn partition(&mut self, args: &Value) -> Result<Value, String> {
         let names = args["members"].as_array().ok_or("partition needs members")?;
-        let places: Result<Vec<usize>, String> =
+        let indices: Result<Vec<usize>, String> =
             names.iter().map(|name| self.member(name.as_str())).collect();
-        self.stage.cut(&places?);
+        self.harness.partition(&indices?);
         Ok(json!({"ok": true}))
     }
 
-    /// Joins everybody again.
     pub(super) fn heal(&mut self) {
-        self.stage.heal();
+        self.harness.heal();
     }
 
     fn slot(&self, name: Option<&str>) -> Result<Slot, String> {
         Ok(Slot(u32::try_from(self.member(name)?).map_err(|e| e.to_string())?))
     }
 
-    /// Lets time pass.
     pub(super) fn sleep(&mut self, ms: u64) {
-        self.stage.run(Span::millis(ms), &mut |_| {});
-        self.sort_in();
+        self.harness.run(Span::millis(ms), &mut |_| {});
+        self.dispatch_watch_responses();
     }
 
-    /// Kills a member and starts it again on its disk: streams and clocks are gone.
+    /// Restarts a member from its disk. Watch streams and timers are lost.
     pub(super) fn restart(&mut self, name: Option<&str>) -> Result<Value, String> {
         let slot = self.slot(name)?;
-        self.sort_in();
-        self.stage.sim.crash(slot);
-        self.stage.sim.restart(slot);
-        self.stage.settle();
+        self.dispatch_watch_responses();
+        self.harness.sim.crash(slot);
+        self.harness.sim.restart(slot);
+        self.harness.wait_for_leader();
         self.watches.values_mut().for_each(|watch| watch.id = None);
         Ok(json!({"ok": true}))
     }
 
-    /// Opens a watch under a name of the dialogue.
     pub(super) fn watch_open(&mut self, name: &str, args: &Value) -> Result<Value, String> {
-        self.sort_in();
-        let place = self.member(args["member"].as_str())?;
-        self.stage.watch(place, WatchRequest::Create(parse::watch(args)?));
-        self.stage.run(Span::millis(5), &mut |_| {});
-        let heard = self.stage.heard();
-        let id = heard.first().ok_or("a watch is answered at once")?.watch_id;
-        self.watches.insert(name.to_owned(), Watch { id: Some(id), unread: heard });
+        self.dispatch_watch_responses();
+        let index = self.member(args["member"].as_str())?;
+        self.harness.watch(index, WatchRequest::Create(parse::watch(args)?));
+        self.harness.run(Span::millis(5), &mut |_| {});
+        let responses = self.harness.take_watch_responses();
+        let id = responses.first().ok_or("a watch is answered at once")?.watch_id;
+        self.watches.insert(name.to_owned(), CaseWatch { id: Some(id), unread: responses });
         Ok(json!({"ok": true}))
     }
 
-    /// Ends a watch.
     pub(super) fn watch_cancel(&mut self, name: &str) -> Result<Value, String> {
-        let place = self.member(None)?;
+        let index = self.member(None)?;
         let watch = self.watches.get(name).ok_or_else(|| format!("no watch {name}"))?;
         if let Some(id) = watch.id {
-            self.stage.watch(place, WatchRequest::Cancel(id));
+            self.harness.watch(index, WatchRequest::Cancel(id));
         }
         Ok(json!({"ok": true}))
     }
 
-    /// What came on a watch since the last time, until so many events are in it; 0: all.
+    /// Reads unread responses until they contain `events` events; 0 reads all.
     pub(super) fn watch_read(&mut self, name: &str, events: u64) -> Result<Value, String> {
         self.sleep(20);
         let watch = self.watches.get_mut(name).ok_or_else(|| format!("no watch {name}"))?;
-        let mut seen = 0;
+        let mut count = 0;
         let mut read = Vec::new();
-        while !watch.unread.is_empty() && (seen < events || events == 0) {
+        while !watch.unread.is_empty() && (count < events || events == 0) {
             let response = watch.unread.remove(0);
-            seen += response.events.len() as u64;
+            count += response.events.len() as u64;
             read.push(show::watch(&response, &self.leases));
         }
         Ok(json!({"ok": true, "responses": read}))
     }
 
-    /// Sorts what came on the stream to the watches it belongs to.
-    fn sort_in(&mut self) {
-        for response in self.stage.heard() {
-            let of = |watch: &&mut Watch| watch.id == Some(response.watch_id);
-            if let Some(watch) = self.watches.values_mut().find(of) {
+    fn dispatch_watch_responses(&mut self) {
+        for response in self.harness.take_watch_responses() {
+            let matches = |watch: &&mut CaseWatch| watch.id == Some(response.watch_id);
+            if let Some(watch) = self.watches.values_mut().find(matches) {
                 watch.unread.push(response);
             }
         }

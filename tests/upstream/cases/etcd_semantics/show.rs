@@ -1,4 +1,4 @@
-//! From etcd's answers to the form of the file.
+//! Converts etcd responses to the JSON format of the cases.
 
 use std::sync::Arc;
 
@@ -11,9 +11,8 @@ use serde_json::{Value, json};
 
 use super::parse::Leases;
 
-/// The answer to a request.
 pub(super) fn result(result: &EtcdResult, leases: &Leases) -> Value {
-    let mut answer = match result {
+    let mut json = match result {
         Ok(response) => self::response(response, leases),
         Err(error) => {
             // The gRPC library of etcd 3.4 has no code for a context's error.
@@ -22,8 +21,8 @@ pub(super) fn result(result: &EtcdResult, leases: &Leases) -> Value {
             return json!({"ok": false, "error": error.to_string(), "code": code.name()});
         }
     };
-    answer["ok"] = json!(true);
-    answer
+    json["ok"] = json!(true);
+    json
 }
 
 fn response(response: &EtcdResponse, leases: &Leases) -> Value {
@@ -44,7 +43,7 @@ fn response(response: &EtcdResponse, leases: &Leases) -> Value {
         }),
         EtcdResponse::LeaseLeases(r) => {
             let mut ids = r.leases.clone();
-            ids.sort_by_key(|id| leases.iter().position(|known| known == id));
+            ids.sort_by_key(|id| leases.iter().position(|granted| granted == id));
             json!({"leases": ids.into_iter().map(|id| lease(id, leases)).collect::<Vec<_>>()})
         }
         EtcdResponse::Alarm(r) => json!({"alarms": r.alarms.iter().map(|a| match a.alarm {
@@ -73,31 +72,31 @@ fn range(r: &RangeResponse, leases: &Leases) -> Value {
 }
 
 fn put(r: &PutResponse, leases: &Leases) -> Value {
-    let mut answer = json!({"revision": r.header.revision});
+    let mut json = json!({"revision": r.header.revision});
     if let Some(kv) = &r.prev_kv {
-        answer["prev_kv"] = pair(kv, leases);
+        json["prev_kv"] = pair(kv, leases);
     }
-    answer
+    json
 }
 
 fn delete(r: &DeleteRangeResponse, leases: &Leases) -> Value {
-    let mut answer = json!({"revision": r.header.revision, "deleted": r.deleted});
+    let mut json = json!({"revision": r.header.revision, "deleted": r.deleted});
     if !r.prev_kvs.is_empty() {
-        answer["prev_kvs"] = pairs(&r.prev_kvs, leases);
+        json["prev_kvs"] = pairs(&r.prev_kvs, leases);
     }
-    answer
+    json
 }
 
 fn txn(r: &TxnResponse, leases: &Leases) -> Value {
     let op = |response: &ResponseOp| {
-        let (mut answer, op) = match response {
+        let (mut json, op) = match response {
             ResponseOp::Range(r) => (range(r, leases), "get"),
             ResponseOp::Put(r) => (put(r, leases), "put"),
             ResponseOp::DeleteRange(r) => (delete(r, leases), "del"),
             ResponseOp::Txn(r) => (txn(r, leases), "txn"),
         };
-        answer["op"] = json!(op);
-        answer
+        json["op"] = json!(op);
+        json
     };
     json!({
         "revision": r.header.revision, "succeeded": r.succeeded,
@@ -107,27 +106,27 @@ fn txn(r: &TxnResponse, leases: &Leases) -> Value {
 
 /// A response on a watch stream.
 pub(super) fn watch(response: &WatchResponse, leases: &Leases) -> Value {
-    let mut answer = json!({"revision": response.revision});
+    let mut json = json!({"revision": response.revision});
     if response.created {
-        answer["created"] = json!(true);
+        json["created"] = json!(true);
     }
     if response.canceled {
-        answer["canceled"] = json!(true);
+        json["canceled"] = json!(true);
     }
     if response.compact_revision != 0 {
-        answer["compact_revision"] = json!(response.compact_revision);
+        json["compact_revision"] = json!(response.compact_revision);
     }
     if let Some(reason) = response.cancel_reason {
-        answer["cancel_reason"] = json!(reason.to_string());
+        json["cancel_reason"] = json!(reason.to_string());
     }
     if !response.events.is_empty() {
-        answer["events"] = response.events.iter().map(|event| self::event(event, leases)).collect();
+        json["events"] = response.events.iter().map(|event| self::event(event, leases)).collect();
     }
-    answer
+    json
 }
 
 fn event(event: &Event, leases: &Leases) -> Value {
-    let mut answer = match event.kind() {
+    let mut json = match event.kind() {
         EventType::Put => json!({"type": "PUT", "kv": pair(&event.kv, leases)}),
         EventType::Delete => json!({
             "type": "DELETE",
@@ -135,9 +134,9 @@ fn event(event: &Event, leases: &Leases) -> Value {
         }),
     };
     if let Some(kv) = &event.prev_kv {
-        answer["prev_kv"] = pair(kv, leases);
+        json["prev_kv"] = pair(kv, leases);
     }
-    answer
+    json
 }
 
 fn pairs(kvs: &[Arc<KeyValue>], leases: &Leases) -> Value {
@@ -156,7 +155,10 @@ fn pair(kv: &KeyValue, leases: &Leases) -> Value {
     pair
 }
 
-/// A lease by its name in the dialogue.
+/// The lease's name in the case, such as `L1`.
 fn lease(id: LeaseId, leases: &Leases) -> Value {
-    leases.iter().position(|known| *known == id).map_or(json!(id), |n| json!(format!("L{}", n + 1)))
+    leases
+        .iter()
+        .position(|granted| *granted == id)
+        .map_or(json!(id), |n| json!(format!("L{}", n + 1)))
 }

@@ -7,12 +7,12 @@ use prova::controllers::cronjob::{compare_by_start_time, schedule_times};
 use prova::kernel::Span;
 use serde_json::{Value, json};
 
-use super::super::case::{same, text_or};
+use super::super::case::{check_eq, text_or};
 use super::super::fixtures::{list, text};
-use super::{NOW, at};
+use super::{NOW, time_at};
 
 /// `2016-05-19T10:00:00Z`.
-fn moment(value: &Value) -> Option<UnixSeconds> {
+fn parse_time(value: &Value) -> Option<UnixSeconds> {
     let text = value.as_str()?;
     let part = |range: std::ops::Range<usize>| text.get(range)?.parse::<i64>().ok();
     let day = days(part(0..4)?, part(5..7)?, part(8..10)?);
@@ -21,61 +21,61 @@ fn moment(value: &Value) -> Option<UnixSeconds> {
 
 fn schedule(input: &Value) -> Result<(Schedule, UnixSeconds, UnixSeconds), String> {
     let schedule = Schedule::parse(text_or(input, "schedule", ""), TimeZone::default())?;
-    let since = moment(&input["last_schedule"]).or_else(|| moment(&input["created"]));
-    Ok((schedule, since.ok_or("no beginning")?, moment(&input["now"]).ok_or("no now")?))
+    let since = parse_time(&input["last_schedule"]).or_else(|| parse_time(&input["created"]));
+    Ok((schedule, since.ok_or("no beginning")?, parse_time(&input["now"]).ok_or("no now")?))
 }
 
-pub(super) fn recent(input: &Value, expect: &Value) -> Result<(), String> {
+pub(super) fn check_most_recent(input: &Value, expect: &Value) -> Result<(), String> {
     let (schedule, since, now) = schedule(input)?;
     let considered = input["deadline_considered"] != json!(false);
     let deadline = input["startingDeadlineSeconds"].as_i64().filter(|_| considered);
     let starts = schedule_times::due_schedules(&schedule, since, deadline, now);
     if expect["error"] == json!(true) || expect["error"].is_string() {
-        return same("error", &starts.is_err(), &true);
+        return check_eq("error", &starts.is_err(), &true);
     }
     let starts = starts?;
-    if let Some(wanted) = expect["missed"].as_array() {
+    if let Some(expected) = expect["missed"].as_array() {
         // The last one is due; the older form lists all.
-        same("recent", &starts.recent, &wanted.last().and_then(moment))?;
-        return same(
+        check_eq("recent", &starts.recent, &expected.last().and_then(parse_time))?;
+        return check_eq(
             "several",
             &(starts.missed != schedule_times::MissedSchedules::None),
-            &(wanted.len() > 1),
+            &(expected.len() > 1),
         );
     }
     if let Some(too_many) = expect["too_many"].as_bool() {
-        return same(
+        return check_eq(
             "too many",
             &(starts.missed == schedule_times::MissedSchedules::Many),
             &too_many,
         );
     }
-    same("earliest", &Some(starts.earliest), &moment(&expect["earliest"]))?;
-    same("recent", &starts.recent, &moment(&expect["most_recent"]))?;
+    check_eq("earliest", &Some(starts.earliest), &parse_time(&expect["earliest"]))?;
+    check_eq("recent", &starts.recent, &parse_time(&expect["most_recent"]))?;
     let missed = format!("{:?}", starts.missed).to_lowercase();
-    same("missed", &missed.as_str(), &text_or(expect, "missed", "none"))
+    check_eq("missed", &missed.as_str(), &text_or(expect, "missed", "none"))
 }
 
-pub(super) fn next(input: &Value, expect: &Value) -> Result<(), String> {
+pub(super) fn check_next_schedule(input: &Value, expect: &Value) -> Result<(), String> {
     let (schedule, since, now) = schedule(input)?;
     let wait = schedule_times::next_schedule_time(&schedule, since, now).map(|next| next - now);
-    same("wait", &wait, &expect["wait_s"].as_i64())?;
+    check_eq("wait", &wait, &expect["wait_s"].as_i64())?;
     let delta = expect["plus_delta_s"].as_f64().unwrap_or_default();
-    same("delta", &schedule_times::NEXT_SCHEDULE_DELTA.as_secs_f64(), &delta)
+    check_eq("delta", &schedule_times::NEXT_SCHEDULE_DELTA.as_secs_f64(), &delta)
 }
 
-pub(super) fn order(input: &Value, expect: &Value) -> Result<(), String> {
+pub(super) fn check_job_order(input: &Value, expect: &Value) -> Result<(), String> {
     let mut jobs: Vec<Job> = list(&input["jobs"])
-        .map(|of| {
+        .map(|raw| {
             let mut job = Job::default();
-            job.metadata.name = text(&of[0]);
-            let start = if of[1] == "later" { at(1, Span::secs(1)) } else { NOW };
-            job.status.start_time = (of[1] != "null").then_some(start);
+            job.metadata.name = text(&raw[0]);
+            let start = if raw[1] == "later" { time_at(1, Span::secs(1)) } else { NOW };
+            job.status.start_time = (raw[1] != "null").then_some(start);
             job
         })
         .collect();
     jobs.sort_by(compare_by_start_time);
     let names: Vec<&str> = jobs.iter().map(|job| job.metadata.name.as_str()).collect();
-    let wanted: Vec<&str> = list(&expect["sorted"]).filter_map(|of| of[0].as_str()).collect();
-    same("sorted", &names, &wanted)
+    let expected: Vec<&str> = list(&expect["sorted"]).filter_map(|raw| raw[0].as_str()).collect();
+    check_eq("sorted", &names, &expected)
 }

@@ -1,4 +1,4 @@
-//! One look at a Job, with the answers that a case describes.
+//! Runs one Job sync with the API results that a case specifies.
 
 use std::sync::Arc;
 
@@ -13,16 +13,15 @@ use prova::kernel::{OrderedSet, Span};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::super::case::{either, same, text_or};
+use super::super::case::{check_eq, first_field, text_or};
 use super::super::fixtures::{list, text};
-use super::{NOW, at, ended, int, optional, pod, pods, set_ready};
+use super::{NOW, container_status, int, optional, pod, pods, set_ready, time_at};
 
-/// A part of the specification as the API has it; none where the case has none.
-fn part<T: DeserializeOwned>(of: &Value) -> Result<Option<T>, String> {
-    serde_json::from_value(of.clone()).map_err(|error| error.to_string())
+fn parse_optional<T: DeserializeOwned>(raw: &Value) -> Result<Option<T>, String> {
+    serde_json::from_value(raw.clone()).map_err(|error| error.to_string())
 }
 
-fn job_of(input: &Value) -> Result<Job, String> {
+fn build_job(input: &Value) -> Result<Job, String> {
     let mut job = Job::default();
     job.metadata.name = "foobar".into();
     let spec = &mut job.spec;
@@ -36,8 +35,8 @@ fn job_of(input: &Value) -> Result<Job, String> {
         spec.completion_mode = CompletionMode::Indexed;
     }
     spec.active_deadline_seconds = input["activeDeadlineSeconds"].as_i64();
-    spec.pod_failure_policy = part(&input["podFailurePolicy"])?;
-    spec.success_policy = part(&input["successPolicy"])?;
+    spec.pod_failure_policy = parse_optional(&input["podFailurePolicy"])?;
+    spec.success_policy = parse_optional(&input["successPolicy"])?;
     spec.pod_replacement_policy = match text_or(input, "podReplacementPolicy", "") {
         "Failed" => Some(PodReplacementPolicy::Failed),
         _ => Some(PodReplacementPolicy::TerminatingOrFailed),
@@ -45,32 +44,32 @@ fn job_of(input: &Value) -> Result<Job, String> {
     if input["deleting"] == json!(true) {
         job.metadata.deletion_timestamp = Some(NOW);
     }
-    job.status = status_before(input);
+    job.status = initial_status(input);
     Ok(job)
 }
 
-/// What the Job reported before.
-fn status_before(input: &Value) -> JobStatus {
-    let known = either(input, &["initial_status", "status_before"]);
+fn initial_status(input: &Value) -> JobStatus {
+    let raw = first_field(input, &["initial_status", "status_before"]);
     let mut status = JobStatus {
-        active: int(&known["active"]),
-        succeeded: int(&known["succeeded"]),
-        failed: int(&known["failed"]),
-        completed_indexes: text(&known["completed_indexes"]),
-        start_time: input["started_s_ago"].as_i64().map(|ago| at(-ago, Span::secs(1))),
+        active: int(&raw["active"]),
+        succeeded: int(&raw["succeeded"]),
+        failed: int(&raw["failed"]),
+        completed_indexes: text(&raw["completed_indexes"]),
+        start_time: input["started_s_ago"].as_i64().map(|ago| time_at(-ago, Span::secs(1))),
         ..JobStatus::default()
     };
     let suspended = json!(["Suspended", "True", "JobSuspended", "Job suspended"]);
     let before = (input["was_suspended"] == json!(true)).then_some(&suspended);
-    for of in list(&known["conditions"]).chain(before) {
-        let condition = Condition::new(text(&of[0]), of[1] == "True", text(&of[2]), text(&of[3]));
+    for raw in list(&raw["conditions"]).chain(before) {
+        let condition =
+            Condition::new(text(&raw[0]), raw[1] == "True", text(&raw[2]), text(&raw[3]));
         status.conditions.0.push(condition);
     }
     status
 }
 
 /// The pods that the counts of a case describe.
-fn counted(input: &Value) -> Vec<Arc<Pod>> {
+fn pods_from_counts(input: &Value) -> Vec<Arc<Pod>> {
     let count = |field: &str| usize::try_from(int(&input[field])).unwrap_or(0);
     let groups = [
         ("pending", PodPhase::Pending),
@@ -81,12 +80,12 @@ fn counted(input: &Value) -> Vec<Arc<Pod>> {
     ];
     let mut pods = Vec::new();
     for (field, phase) in groups {
-        for place in 0..count(field) {
+        for index in 0..count(field) {
             let mut pod = pod(u64::try_from(pods.len()).unwrap_or(0), phase, None);
             if field == "terminating" {
                 pod.metadata.deletion_timestamp = Some(NOW);
             }
-            if field == "active" && place < count("ready") {
+            if field == "active" && index < count("ready") {
                 set_ready(&mut pod, NOW, true);
             }
             pods.push(Arc::new(pod));
@@ -96,34 +95,35 @@ fn counted(input: &Value) -> Vec<Arc<Pod>> {
 }
 
 /// A pod that a case describes field by field.
-fn described(place: u64, of: &Value) -> Pod {
-    let phase = serde_json::from_value(of["phase"].clone()).unwrap_or_default();
-    let mut pod = pod(place, phase, of["index"].as_str());
-    pod.metadata.name = format!("mypod-{place}").into();
+fn parse_pod(index: u64, raw: &Value) -> Pod {
+    let phase = serde_json::from_value(raw["phase"].clone()).unwrap_or_default();
+    let mut pod = pod(index, phase, raw["index"].as_str());
+    pod.metadata.name = format!("mypod-{index}").into();
     pod.metadata.namespace = "default".into();
-    if of["finalizer"] == json!(false) {
+    if raw["finalizer"] == json!(false) {
         pod.metadata.finalizers = Vec::new().into();
     }
-    if of["deleting"] == json!(true) {
+    if raw["deleting"] == json!(true) {
         pod.metadata.deletion_timestamp = Some(NOW);
     }
-    if let Some(count) = optional(&of["failures"]) {
+    if let Some(count) = optional(&raw["failures"]) {
         let annotations = &mut pod.metadata.annotations;
         *annotations = annotations.with(backoff_per_index::FAILURE_COUNT, count.to_string());
     }
     // A container's name, its exit code, and when it ended, if that is known.
-    let container = |of: &Value| {
-        let when = if of[2].is_null() { json!("unknown") } else { of[2].clone() };
-        let mut status = ended(&text(&of[0]), &when);
+    let container = |raw: &Value| {
+        let when = if raw[2].is_null() { json!("unknown") } else { raw[2].clone() };
+        let mut status = container_status(&text(&raw[0]), &when);
         if let Some(ended) = &mut status.state.terminated {
-            ended.exit_code = int(&of[1]);
+            ended.exit_code = int(&raw[1]);
         }
         status
     };
-    pod.status.container_statuses = list(&of["containers"]).map(container).collect();
-    pod.status.init_container_statuses = list(&of["init_containers"]).map(container).collect();
-    for of in list(&of["conditions"]) {
-        let condition = Condition::new(text(&of[0]), of[1] == "True", text(&of[2]), text(&of[3]));
+    pod.status.container_statuses = list(&raw["containers"]).map(container).collect();
+    pod.status.init_container_statuses = list(&raw["init_containers"]).map(container).collect();
+    for raw in list(&raw["conditions"]) {
+        let condition =
+            Condition::new(text(&raw[0]), raw[1] == "True", text(&raw[2]), text(&raw[3]));
         pod.status.conditions.0.push(condition);
     }
     pod
@@ -131,21 +131,21 @@ fn described(place: u64, of: &Value) -> Pod {
 
 /// The pods that a case counts, lists with their indexes, or describes.
 fn all_pods(input: &Value) -> Vec<Arc<Pod>> {
-    let mut all = counted(input);
-    for of in pods(&input["pods_with_indexes"]) {
-        let mut pod = Pod::clone(&of);
+    let mut all = pods_from_counts(input);
+    for raw in pods(&input["pods_with_indexes"]) {
+        let mut pod = Pod::clone(&raw);
         let number = u64::try_from(all.len()).unwrap_or(0);
         pod.metadata.name = format!("pod-{number}").into();
         pod.metadata.uid = Uid::new(number + 1);
         all.push(Arc::new(pod));
     }
-    all.extend((0..).zip(list(&input["pods"])).map(|(place, of)| Arc::new(described(place, of))));
+    all.extend((0..).zip(list(&input["pods"])).map(|(index, raw)| Arc::new(parse_pod(index, raw))));
     all
 }
 
-/// What one look asked for.
+/// The API calls made by one sync.
 #[derive(Default)]
-struct Asked {
+struct SyncCalls {
     creations: i32,
     deletions: i32,
     patches: i32,
@@ -156,77 +156,76 @@ fn number(count: usize) -> i32 {
     i32::try_from(count).unwrap_or(i32::MAX)
 }
 
-/// Answers the calls of a look as the case says.
-fn answer(work: &JobAction, input: &Value) -> (Asked, JobActionResult) {
+/// Simulates the results of the sync's API calls.
+fn mock_pod_control(work: &JobAction, input: &Value) -> (SyncCalls, JobActionResult) {
     let errors = input["pod_control_error"] == json!(true);
-    let (mut asked, mut outcome) = (Asked::default(), JobActionResult::default());
+    let (mut calls, mut outcome) = (SyncCalls::default(), JobActionResult::default());
     match work {
         JobAction::Nothing => {}
         JobAction::Grow(indexes) => {
             let limit = optional(&input["pod_create_limit"]).unwrap_or(i32::MAX);
-            // After an error of the first one nothing more is tried.
-            asked.creations = if errors { 1 } else { number(indexes.len()).min(limit) };
-            outcome.made = if errors { 0 } else { asked.creations };
-            asked.indexes = indexes.iter().flatten().copied().collect();
+            // No more creations are attempted after the first one fails.
+            calls.creations = if errors { 1 } else { number(indexes.len()).min(limit) };
+            outcome.made = if errors { 0 } else { calls.creations };
+            calls.indexes = indexes.iter().flatten().copied().collect();
         }
         JobAction::End(pods) | JobAction::Shrink(pods) => {
             if !errors {
-                asked.deletions = number(pods.len());
-                outcome.deleted = asked.deletions;
+                calls.deletions = number(pods.len());
+                outcome.deleted = calls.deletions;
                 outcome.deleted_ready = number(pods.iter().filter(|pod| pod.is_ready()).count());
             }
             if let JobAction::Shrink(_) = work {
-                asked.patches =
+                calls.patches =
                     number(pods.iter().filter(|pod| has_tracking_finalizer(pod)).count());
             }
         }
     }
-    (asked, outcome)
+    (calls, outcome)
 }
 
-/// One look, with the answers that the case describes.
 pub(super) fn sync(input: &Value, expect: &Value) -> Result<(), String> {
-    let (job, pods) = (job_of(input)?, all_pods(input));
-    let nobody = OrderedSet::new();
+    let (job, pods) = (build_job(input)?, all_pods(input));
+    let handled = OrderedSet::new();
     let failures = &input["backoff"];
     let ago = Span::secs(failures["last_failure_s_ago"].as_u64().unwrap_or(0));
     let failures = BackoffRecord {
         count: failures["failures_after_last_success"]
             .as_u64()
-            .map_or(0, |it| u32::try_from(it).unwrap_or(0)),
+            .map_or(0, |count| u32::try_from(count).unwrap_or(0)),
         last: (!failures.is_null()).then_some(Time(NOW.0.saturating_sub(ago))),
     };
     let seen = input["unsatisfied_expectation"] != json!(true);
-    let known = JobSnapshot { job: &job, pods: &pods, handled: &nobody, seen, failures, now: NOW };
-    let (mut course, work) = SyncPlan::begin(known);
-    let (mut asked, outcome) = answer(&work, input);
-    course.worked(&work, outcome);
-    let release = course.count();
-    asked.patches += number(release.len());
+    let state = JobSnapshot { job: &job, pods: &pods, handled: &handled, seen, failures, now: NOW };
+    let (mut plan, work) = SyncPlan::begin(state);
+    let (mut calls, outcome) = mock_pod_control(&work, input);
+    plan.worked(&work, outcome);
+    let release = plan.count();
+    calls.patches += number(release.len());
     if input["pod_control_error"] != json!(true) {
         let released = release.iter().map(|pod| pod.metadata.uid).collect();
-        course.counted(&released);
+        plan.counted(&released);
     }
     for (field, got) in [
-        ("creations", asked.creations),
-        ("deletions", asked.deletions),
-        ("finalizer_patches", asked.patches),
+        ("creations", calls.creations),
+        ("deletions", calls.deletions),
+        ("finalizer_patches", calls.patches),
     ] {
-        same_number(field, got, expect)?;
+        check_number(field, got, expect)?;
     }
     if !expect["created_indexes"].is_null() {
-        let wanted: Vec<i32> = list(&expect["created_indexes"]).map(int).collect();
-        same("created indexes", &asked.indexes, &wanted)?;
+        let expected: Vec<i32> = list(&expect["created_indexes"]).map(int).collect();
+        check_eq("created indexes", &calls.indexes, &expected)?;
     }
-    same_status(&course.job.status, expect)
+    check_status(&plan.job.status, expect)
 }
 
-/// Compares a number that the case may name.
-fn same_number(field: &str, got: i32, expect: &Value) -> Result<(), String> {
-    optional(&expect[field]).map_or(Ok(()), |wanted| same(field, &got, &wanted))
+/// Compares a number if the case specifies it.
+fn check_number(field: &str, got: i32, expect: &Value) -> Result<(), String> {
+    optional(&expect[field]).map_or(Ok(()), |expected| check_eq(field, &got, &expected))
 }
 
-fn same_status(status: &JobStatus, expect: &Value) -> Result<(), String> {
+fn check_status(status: &JobStatus, expect: &Value) -> Result<(), String> {
     for (field, got) in [
         ("active", status.active),
         ("ready", status.ready.unwrap_or(0)),
@@ -234,41 +233,43 @@ fn same_status(status: &JobStatus, expect: &Value) -> Result<(), String> {
         ("failed", status.failed),
         ("terminating", status.terminating.unwrap_or(0)),
     ] {
-        same_number(field, got, expect)?;
+        check_number(field, got, expect)?;
     }
-    if let Some(wanted) = expect["completed_indexes"].as_str() {
-        same("completed indexes", &status.completed_indexes.as_str(), &wanted)?;
+    if let Some(expected) = expect["completed_indexes"].as_str() {
+        check_eq("completed indexes", &status.completed_indexes.as_str(), &expected)?;
     }
-    if let Some(wanted) = expect["failed_indexes"].as_str() {
-        same("failed indexes", &status.failed_indexes.as_deref(), &Some(wanted))?;
+    if let Some(expected) = expect["failed_indexes"].as_str() {
+        check_eq("failed indexes", &status.failed_indexes.as_deref(), &Some(expected))?;
     }
     if expect["conditions"].is_null() {
-        return same_end(&status.conditions, expect);
+        return check_condition(&status.conditions, expect);
     }
-    let shown = |it: &Condition| json!([it.kind, it.status, it.reason, it.message]);
-    let all: Vec<Value> = status.conditions.0.iter().map(shown).collect();
-    same("conditions", &all, &list(&expect["conditions"]).cloned().collect())
+    let to_json = |condition: &Condition| {
+        json!([condition.kind, condition.status, condition.reason, condition.message])
+    };
+    let all: Vec<Value> = status.conditions.0.iter().map(to_json).collect();
+    check_eq("conditions", &all, &list(&expect["conditions"]).cloned().collect())
 }
 
-/// The condition that a case names.
-fn same_end(conditions: &Conditions, expect: &Value) -> Result<(), String> {
+fn check_condition(conditions: &Conditions, expect: &Value) -> Result<(), String> {
     let holds = |kind: &str| conditions.get(kind).filter(|_| conditions.is_true(kind));
-    let over = ["Complete", "Failed"].into_iter().find(|kind| holds(kind).is_some());
-    let Some(wanted) = expect["condition"].as_str() else {
-        return same("condition", &over, &None);
+    let terminal = ["Complete", "Failed"].into_iter().find(|kind| holds(kind).is_some());
+    let Some(expected) = expect["condition"].as_str() else {
+        return check_eq("condition", &terminal, &None);
     };
-    let announced = match wanted {
+    let interim = match expected {
         "Complete" => "SuccessCriteriaMet",
         "Failed" => "FailureTarget",
         other => other,
     };
-    if announced == wanted {
-        same("condition", &over, &None)?;
+    if interim == expected {
+        check_eq("condition", &terminal, &None)?;
     }
-    // While pods are ending, the end is only announced; rows without their number expect it at once.
+    // While pods terminate, only the interim condition is set. Cases without `terminating` expect the final
+    // one immediately.
     let early = expect["terminating"].is_null();
-    let found = holds(wanted).or_else(|| holds(announced).filter(|_| early));
-    let found = found.ok_or_else(|| format!("condition: {wanted} does not hold"))?;
-    same("reason", &found.reason.as_str(), &text_or(expect, "reason", &found.reason))?;
-    same("message", &found.message.as_str(), &text_or(expect, "message", &found.message))
+    let found = holds(expected).or_else(|| holds(interim).filter(|_| early));
+    let found = found.ok_or_else(|| format!("condition: {expected} does not hold"))?;
+    check_eq("reason", &found.reason.as_str(), &text_or(expect, "reason", &found.reason))?;
+    check_eq("message", &found.message.as_str(), &text_or(expect, "message", &found.message))
 }
