@@ -1,7 +1,7 @@
 //! Reads the state of an animation's lanes from a run at one point in time.
 
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey};
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::kernel::{ActorState, SimTime, Span};
 use crate::lab::{Run, holds};
 use crate::observe::Delivery;
@@ -214,7 +214,7 @@ fn process_state(run: &Run, name: &str) -> LaneState {
 fn etcd_member_state(run: &Run, number: usize) -> LaneState {
     let sim = run.sim();
     let index = number.saturating_sub(1);
-    let seat = u32::try_from(index).map(Seat::Etcd);
+    let seat = u32::try_from(index).map(ActorRole::Etcd);
     let Some((member, seat)) = sim.world().etcd_member(index).zip(seat.ok()) else {
         return label_state("yok", LaneTone::Off);
     };

@@ -15,12 +15,12 @@ const SAFEGUARD_BUGS: &[(&str, &str)] = &[
 ];
 
 /// The names of all bugs.
-pub(in crate::cli) fn names() -> Vec<&'static str> {
+pub(crate) fn names() -> Vec<&'static str> {
     SAFEGUARD_BUGS.iter().map(|(name, _)| *name).chain(EtcdBug::all().map(EtcdBug::name)).collect()
 }
 
 /// The setting that enables a bug, in `--set` syntax.
-pub(in crate::cli) fn setting(name: &str) -> Option<String> {
+pub(crate) fn setting(name: &str) -> Option<String> {
     let safeguard = SAFEGUARD_BUGS
         .iter()
         .find(|(bug, _)| *bug == name)

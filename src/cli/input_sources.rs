@@ -351,7 +351,7 @@ fn similar_names(name: &str) -> Vec<String> {
 }
 
 /// Returns an error message if Prova would not read a file with this name as a scenario.
-pub(in crate::cli) fn check_extension(file: &str, lang: Lang) -> Option<String> {
+pub(crate) fn check_extension(file: &str, lang: Lang) -> Option<String> {
     let suggestion = match is_manifest(file) {
         Some(false) => return None,
         Some(true) => Path::new(file).with_extension("ron").display().to_string(),

@@ -15,9 +15,9 @@ use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::read_text_file;
 
 /// The names and contents of files, or kubectl's error message.
-pub(in crate::cli) type KubectlFileResult = Result<Vec<(String, Vec<u8>)>, String>;
+pub(crate) type KubectlFileResult = Result<Vec<(String, Vec<u8>)>, String>;
 
-pub(in crate::cli) fn read_error_message(name: &str, error: &io::Error) -> String {
+pub(crate) fn read_error_message(name: &str, error: &io::Error) -> String {
     if error.kind() == ErrorKind::NotFound {
         format!("the path {name:?} does not exist")
     } else {
@@ -39,7 +39,7 @@ fn expand_dir(name: &str) -> Result<Vec<String>, String> {
 }
 
 /// Reads the target of `-f`: a file, or the manifests in a directory.
-pub(in crate::cli) fn read_manifest_files(name: &str) -> KubectlFileResult {
+pub(crate) fn read_manifest_files(name: &str) -> KubectlFileResult {
     if name.starts_with("http://") || name.starts_with("https://") {
         return Err(format!("unable to read URL {name:?}: download it and name the file"));
     }
@@ -56,7 +56,7 @@ pub(in crate::cli) fn read_manifest_files(name: &str) -> KubectlFileResult {
     names.into_iter().map(read).collect()
 }
 
-pub(in crate::cli) fn read_file(name: &str) -> KubectlFileResult {
+pub(crate) fn read_file(name: &str) -> KubectlFileResult {
     let mut bytes = Vec::new();
     let limited = File::open(name).map(|file| file.take(OBJECT_BYTES as u64 + 1));
     match limited.and_then(|mut file| file.read_to_end(&mut bytes)) {
@@ -67,7 +67,7 @@ pub(in crate::cli) fn read_file(name: &str) -> KubectlFileResult {
 }
 
 /// Opens `text` in the user's editor, which needs the terminal, and returns the result.
-pub(in crate::cli) fn edit_text(text: &str) -> KubectlFileResult {
+pub(crate) fn edit_text(text: &str) -> KubectlFileResult {
     let default = if cfg!(windows) { "notepad" } else { "vi" };
     let program = ["KUBE_EDITOR", "EDITOR"].into_iter().find_map(env_var);
     let program = program.unwrap_or_else(|| default.to_owned());

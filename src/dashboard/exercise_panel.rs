@@ -13,7 +13,7 @@ use crate::course::{Exercise, ExerciseAttempt, ExerciseRecord, ExerciseState, em
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::decimal;
 use crate::texts::incidents::IncidentText;
 
@@ -124,12 +124,12 @@ pub struct TaskPanel<'t> {
 
 /// Returns the style and label of an exercise state.
 #[must_use]
-pub fn state_label(state: ExerciseState) -> (Role, Say) {
+pub fn state_label(state: ExerciseState) -> (Role, ExercisePanelText) {
     match state {
-        ExerciseState::New => (Role::Waiting, Say::New),
-        ExerciseState::Tried => (Role::Starting, Say::Tried),
-        ExerciseState::Done => (Role::Good, Say::Solved),
-        ExerciseState::Skipped => (Role::Unknown, Say::Skipped),
+        ExerciseState::New => (Role::Waiting, ExercisePanelText::New),
+        ExerciseState::Tried => (Role::Starting, ExercisePanelText::Tried),
+        ExerciseState::Done => (Role::Good, ExercisePanelText::Solved),
+        ExerciseState::Skipped => (Role::Unknown, ExercisePanelText::Skipped),
     }
 }
 
@@ -143,7 +143,11 @@ impl TaskPanel<'_> {
             ("id", exercise.id.split('-').take(2).collect::<Vec<_>>().join("-")),
             ("title", exercise.title.clone()),
         ];
-        let help = if cfg!(target_arch = "wasm32") { Say::FileInBrowser } else { Say::File };
+        let help = if cfg!(target_arch = "wasm32") {
+            ExercisePanelText::FileInBrowser
+        } else {
+            ExercisePanelText::File
+        };
         let file = match exercise.incident {
             Some(_) => IncidentText::InPanel.text(lang).to_owned(),
             None => self.words.fill(help, &[("file", exercise.learner_paths().join(", "))]),
@@ -169,26 +173,29 @@ impl TaskPanel<'_> {
                 IncidentText::ToRead.fill(lang, &[("files", handouts)]),
             ));
         }
-        text.push(Text::state(role, Say::Progress.fill(lang, &state), self.ascii));
+        text.push(Text::state(role, ExercisePanelText::Progress.fill(lang, &state), self.ascii));
         if !skipped.is_empty() {
-            let missing = Say::Missing.fill(lang, &[("ids", skipped)]);
+            let missing = ExercisePanelText::Missing.fill(lang, &[("ids", skipped)]);
             text.push(Text::state(Role::Unknown, missing, self.ascii));
         }
         let mut blocks = vec![Block::Prose(text)];
-        blocks.push(Block::Heading(Text::new(Role::Title, Say::Result.text(lang))));
+        blocks.push(Block::Heading(Text::new(Role::Title, ExercisePanelText::Result.text(lang))));
         match self.standing {
-            GradingStatus::Judging => {
-                blocks.push(self.status_block(Role::Starting, Say::Judging.text(lang)))
-            }
+            GradingStatus::Judging => blocks
+                .push(self.status_block(Role::Starting, ExercisePanelText::Judging.text(lang))),
             GradingStatus::Wrong(error) => {
-                let message = if is_diagnostic(error) { Say::Invalid } else { Say::Wrong };
+                let message = if is_diagnostic(error) {
+                    ExercisePanelText::Invalid
+                } else {
+                    ExercisePanelText::Wrong
+                };
                 blocks.push(self.status_block(Role::Bad, message.text(lang)));
                 blocks.push(Block::Prose(error_excerpt::error_lines(error)));
             }
             GradingStatus::Judged(attempt) => self.push_verdict(attempt, &mut blocks),
         }
         blocks.extend(self.hint_blocks());
-        Page { title: Text::plain(Say::Head.fill(lang, &args)), blocks }
+        Page { title: Text::plain(ExercisePanelText::Head.fill(lang, &args)), blocks }
     }
 
     fn status_block(&self, role: Role, text: &str) -> Block {
@@ -198,7 +205,11 @@ impl TaskPanel<'_> {
     fn push_verdict(&self, attempt: &ExerciseAttempt, blocks: &mut Vec<Block>) {
         let (lang, verdict) = (self.words.lang, &attempt.verdict);
         if !verdict.open.is_empty() {
-            let message = if attempt.runs.is_empty() { Say::Predict } else { Say::Answers };
+            let message = if attempt.runs.is_empty() {
+                ExercisePanelText::Predict
+            } else {
+                ExercisePanelText::Answers
+            };
             blocks.push(self.status_block(Role::Waiting, message.text(lang)));
             blocks.push(Block::Chain(self.question_list(&attempt.work)));
             return;
@@ -206,15 +217,19 @@ impl TaskPanel<'_> {
         let passed = verdict.lines.iter().filter(|line| line.held).count();
         let args = [("held", passed.to_string()), ("all", verdict.lines.len().to_string())];
         let head = if verdict.passed() {
-            let message = if attempt.wants_seeds() { Say::HeldFirst } else { Say::Held };
+            let message = if attempt.wants_seeds() {
+                ExercisePanelText::HeldFirst
+            } else {
+                ExercisePanelText::Held
+            };
             Text::state(Role::Good, message.fill(lang, &args), self.ascii)
         } else {
-            Text::state(Role::Bad, Say::NotHeld.fill(lang, &args), self.ascii)
+            Text::state(Role::Bad, ExercisePanelText::NotHeld.fill(lang, &args), self.ascii)
         };
         let mut texts = vec![head];
         // Don't report a mistake before the first attempt.
         if let Some((_, note)) = verdict.note.as_ref().filter(|_| self.record.attempts > 0) {
-            let note = Say::MistakeNote.fill(lang, &[("note", note.as_str())]);
+            let note = ExercisePanelText::MistakeNote.fill(lang, &[("note", note.as_str())]);
             texts.push(Text::state(Role::Warning, note, self.ascii));
         }
         blocks.push(Block::Prose(texts));
@@ -247,10 +262,15 @@ impl TaskPanel<'_> {
             let under = match answer_to(question) {
                 Some(answer) => {
                     let answer = format!("{answer} {}", question.unit);
-                    let text = Say::Given.fill(self.words.lang, &[("answer", answer.trim())]);
+                    let text = ExercisePanelText::Given
+                        .fill(self.words.lang, &[("answer", answer.trim())]);
                     Text::state(Role::Good, text, self.ascii)
                 }
-                None => Text::state(Role::Waiting, Say::NoAnswer.text(self.words.lang), self.ascii),
+                None => Text::state(
+                    Role::Waiting,
+                    ExercisePanelText::NoAnswer.text(self.words.lang),
+                    self.ascii,
+                ),
             };
             let link = |depth: u32, text: Text| ChainLink {
                 target: Some(target.clone()),
@@ -278,7 +298,7 @@ impl TaskPanel<'_> {
         let expectation = match &at {
             Some(at) if line.held && line.sides.is_none() => {
                 let args = [("demand", line.demand.as_str()), ("at", at.as_str())];
-                Say::At.fill(lang, &args)
+                ExercisePanelText::At.fill(lang, &args)
             }
             Some(_) | None => line.demand.clone(),
         };
@@ -294,7 +314,7 @@ impl TaskPanel<'_> {
                     self.exercise.questions.iter().find(|question| question.name == line.name);
                 let unit = question.map_or("", |question| question.unit.as_str());
                 let answer = format!("{first} {unit}");
-                under(Say::FirstGuess.fill(lang, &[("answer", answer.trim())]));
+                under(ExercisePanelText::FirstGuess.fill(lang, &[("answer", answer.trim())]));
             }
             return links;
         }
@@ -302,21 +322,23 @@ impl TaskPanel<'_> {
             return links;
         }
         if let Some(case) = &line.case {
-            under(Say::InCase.fill(lang, &[("case", case.as_str())]));
+            under(ExercisePanelText::InCase.fill(lang, &[("case", case.as_str())]));
         }
         match at {
             Some(at) => {
-                under(Say::Seen.fill(lang, &[("at", at), ("seen", line.seen.clone())]));
+                under(
+                    ExercisePanelText::Seen.fill(lang, &[("at", at), ("seen", line.seen.clone())]),
+                );
             }
             None if line.seen.is_empty() => {}
-            None => under(Say::SeenPlain.fill(lang, &[("seen", line.seen.as_str())])),
+            None => under(ExercisePanelText::SeenPlain.fill(lang, &[("seen", line.seen.as_str())])),
         }
         if let Some(object) = &line.object {
-            under(Say::About.fill(lang, &[("object", object.as_str())]));
+            under(ExercisePanelText::About.fill(lang, &[("object", object.as_str())]));
         }
         if let Some((at, cause)) = &line.cause {
             let args = [("at", number_format::timestamp(lang, *at)), ("cause", cause.clone())];
-            under(Say::Cause.fill(lang, &args));
+            under(ExercisePanelText::Cause.fill(lang, &args));
         }
         links
     }
@@ -332,7 +354,7 @@ impl TaskPanel<'_> {
             ("all", total.to_string()),
         ];
         if let Some((seed, lines)) = &seeds.broken {
-            let text = Say::SeedBroken.fill(lang, &[("seed", seed.to_string())]);
+            let text = ExercisePanelText::SeedBroken.fill(lang, &[("seed", seed.to_string())]);
             blocks.push(self.status_block(Role::Bad, &text));
             let failed = lines.iter().enumerate().filter(|(_, line)| !line.held);
             let links =
@@ -340,21 +362,23 @@ impl TaskPanel<'_> {
             blocks.push(Block::Chain(links.collect()));
         }
         let (role, message) = match (seeds.is_done(), passed) {
-            (false, _) => (Role::Starting, Say::SeedsRun),
-            (true, passed) if passed == total && first_passed => (Role::Good, Say::SeedsAll),
-            (true, passed) if passed == total => (Role::Warning, Say::SeedsFirst),
-            (true, 0) => (Role::Unknown, Say::SeedsNone),
-            (true, _) => (Role::Warning, Say::SeedsSome),
+            (false, _) => (Role::Starting, ExercisePanelText::SeedsRun),
+            (true, passed) if passed == total && first_passed => {
+                (Role::Good, ExercisePanelText::SeedsAll)
+            }
+            (true, passed) if passed == total => (Role::Warning, ExercisePanelText::SeedsFirst),
+            (true, 0) => (Role::Unknown, ExercisePanelText::SeedsNone),
+            (true, _) => (Role::Warning, ExercisePanelText::SeedsSome),
         };
         blocks.push(self.status_block(role, &message.fill(lang, &args)));
     }
 
     fn push_debrief(&self, explanation: &str, blocks: &mut Vec<Block>) {
-        blocks.push(self.status_block(Role::Good, &self.words.text(Say::Done)));
+        blocks.push(self.status_block(Role::Good, &self.words.text(ExercisePanelText::Done)));
         let lang = self.words.lang;
         for (key, text) in [
-            (Say::WhyItWorked, explanation),
-            (Say::InRealClusters, self.exercise.debrief.real.text(lang)),
+            (ExercisePanelText::WhyItWorked, explanation),
+            (ExercisePanelText::InRealClusters, self.exercise.debrief.real.text(lang)),
         ] {
             blocks.push(Block::Heading(Text::new(Role::Title, key.text(lang))));
             blocks.push(Block::Prose(vec![Text::plain(text)]));
@@ -362,7 +386,8 @@ impl TaskPanel<'_> {
         let title =
             |id: &str| localized_exercise(id, self.words.lang)?.value.map(|next| next.title);
         if let Some((id, title)) = self.next.and_then(|id| Some((id, title(id)?))) {
-            let text = Say::Next.fill(self.words.lang, &[("id", id), ("title", title.as_str())]);
+            let text = ExercisePanelText::Next
+                .fill(self.words.lang, &[("id", id), ("title", title.as_str())]);
             blocks.push(Block::Chain(vec![ChainLink {
                 target: Some(TaskItem::Exercise(id.to_owned()).target()),
                 depth: 0,
@@ -379,9 +404,9 @@ impl TaskPanel<'_> {
         let mut lines: Vec<Text> = hints(self.exercise, shown, self.words.lang);
         if shown < total {
             let args = [("rung", shown.to_string()), ("all", total.to_string())];
-            lines.push(Text::new(Role::Faint, self.words.fill(Say::HintHow, &args)));
+            lines.push(Text::new(Role::Faint, self.words.fill(ExercisePanelText::HintHow, &args)));
         }
-        let title = Text::new(Role::Title, Say::HintTitle.text(self.words.lang));
+        let title = Text::new(Role::Title, ExercisePanelText::HintTitle.text(self.words.lang));
         vec![Block::Heading(title), Block::Prose(lines)]
     }
 }
@@ -410,7 +435,7 @@ pub fn hints(exercise: &Exercise, shown: usize, lang: Lang) -> Vec<Text> {
         .map(|(index, hint)| {
             let args =
                 [("rung", (index + 1).to_string()), ("all", total.clone()), ("hint", hint.clone())];
-            Text::plain(Say::HintOf.fill(lang, &args))
+            Text::plain(ExercisePanelText::HintOf.fill(lang, &args))
         })
         .collect()
 }

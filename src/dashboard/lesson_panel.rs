@@ -1,7 +1,7 @@
 //! The lesson panel beside the run: its passages, with the one for the current time highlighted.
 
 use crate::course::Chapter;
-use crate::course::chapter::{ChapterPassage as Told, FrontMatter, ProseBlock, source};
+use crate::course::chapter::{ChapterPassage, FrontMatter, ProseBlock, source};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::TimeMarker;
 use crate::narration::number_format;
@@ -80,7 +80,7 @@ impl PredictionPrompt {
 
 impl<'r> LessonPanel<'r> {
     /// The name of the passage's bookmark, if the passage is about this scenario.
-    fn passage_bookmark(&self, passage: &'r Told) -> Option<&'r str> {
+    fn passage_bookmark(&self, passage: &'r ChapterPassage) -> Option<&'r str> {
         let moment = passage.moment.as_ref().filter(|moment| moment.scenario == self.scenario)?;
         // Chapters use the Turkish name, while the plan has the name in the user's language.
         let bookmark = self.bookmarks.iter().find(|bookmark| bookmark.is_called(&moment.bookmark));
@@ -100,7 +100,7 @@ impl<'r> LessonPanel<'r> {
     fn visible_passage_count(&self) -> usize {
         let passages = &self.lesson.passages;
         let hides_other_runs = self.secret && !self.covers_scenario();
-        let ahead = |passage: &Told| match self.passage_bookmark(passage) {
+        let ahead = |passage: &ChapterPassage| match self.passage_bookmark(passage) {
             Some(name) => self.bookmark_time(name).is_none_or(|at| at > self.reached),
             None => hides_other_runs && passage.moment.is_some(),
         };
@@ -198,7 +198,7 @@ impl<'r> LessonPanel<'r> {
         Page { title, blocks: vec![Block::Passages(passages)] }
     }
 
-    fn render_passage(&self, passage: &Told, now: bool) -> PassageView {
+    fn render_passage(&self, passage: &ChapterPassage, now: bool) -> PassageView {
         let lang = self.words.lang;
         let bookmark = self.passage_bookmark(passage);
         let at = bookmark.and_then(|name| self.bookmark_time(name));
@@ -359,7 +359,7 @@ fn without_timed_paragraphs(blocks: Vec<ProseBlock>) -> Vec<ProseBlock> {
 }
 
 fn passage_target_and_label(
-    passage: &Told,
+    passage: &ChapterPassage,
     bookmark: Option<&str>,
     at: Option<SimTime>,
     lang: Lang,
@@ -422,11 +422,12 @@ pub fn adapt_chapter_to_scenario(
     let mut parts = sentences(&text);
     let opening = parts.by_ref().take(OPENING_SENTENCES).collect::<Vec<_>>().join(" ");
     let rest = parts.collect::<Vec<_>>().join(" ");
-    let is_relevant =
-        |passage: &Told| passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario);
+    let is_relevant = |passage: &ChapterPassage| {
+        passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario)
+    };
     let relevant = chapter.passages.into_iter().filter(is_relevant);
-    let first = Told { moment: None, blocks: vec![ProseBlock::Text(opening)] };
-    let mut passages: Vec<Told> = std::iter::once(first).chain(relevant).collect();
+    let first = ChapterPassage { moment: None, blocks: vec![ProseBlock::Text(opening)] };
+    let mut passages: Vec<ChapterPassage> = std::iter::once(first).chain(relevant).collect();
     if let Some(last) = passages.last_mut().filter(|_| !rest.is_empty()) {
         last.blocks.push(ProseBlock::Text(rest));
     }

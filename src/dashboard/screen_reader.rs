@@ -11,7 +11,7 @@ use super::page_model::{
     Block, ChainLink, LaneArrow, Lanes, MachineBox, MachineGroup, Page, PassageView, Sparkline,
     Table, Target, Text,
 };
-use super::picture::text_description::sentences as picture_said;
+use super::picture::text_description::sentences;
 use super::selectable_lines::LineSelection;
 
 #[doc(hidden)]
@@ -53,7 +53,7 @@ pub fn describe_page_with_targets(page: &Page, lang: Lang) -> Vec<SpokenLine> {
                 map.groups.iter().for_each(|group| describe_group(group, lang, &mut out))
             }
             Block::Picture(picture) => {
-                for (target, sentence) in picture_said(picture, lang) {
+                for (target, sentence) in sentences(picture, lang) {
                     push_with_target(&mut out, target, sentence);
                 }
             }

@@ -11,22 +11,22 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{Colour, OutputOptions};
 use crate::cli::shared_options::{is_set, text};
 
-pub(in crate::cli) struct ParsedCommandLine {
+pub(crate) struct ParsedCommandLine {
     /// The folders of `--catalog`.
-    pub(in crate::cli) catalog: Vec<String>,
+    pub(crate) catalog: Vec<String>,
     /// The command to run.
-    pub(in crate::cli) verb: &'static SubcommandSpec,
+    pub(crate) verb: &'static SubcommandSpec,
     /// The command's arguments.
-    pub(in crate::cli) matches: ArgMatches,
-    pub(in crate::cli) output: OutputOptions,
+    pub(crate) matches: ArgMatches,
+    pub(crate) output: OutputOptions,
     /// The folder of a custom course.
-    pub(in crate::cli) course: Option<String>,
+    pub(crate) course: Option<String>,
 }
 
 /// Parses the command line.
 ///
 /// Errors: the exit code, after printing the help or an error.
-pub(in crate::cli) fn parse_command_line(
+pub(crate) fn parse_command_line(
     args: &[String],
     lang: Lang,
 ) -> Result<ParsedCommandLine, CliExit> {

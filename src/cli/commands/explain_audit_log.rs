@@ -21,7 +21,7 @@ const VERBS: [&str; 7] = ["get", "list", "watch", "create", "update", "patch", "
 
 /// A filter for audit log entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(in crate::cli) struct AuditLogQuery {
+pub(crate) struct AuditLogQuery {
     verb: Option<String>,
     kind: Option<Kind>,
     /// A prefix of the object's name.
@@ -33,7 +33,7 @@ pub(in crate::cli) struct AuditLogQuery {
 impl AuditLogQuery {
     /// Parses `audit [VERB] [RESOURCE[/NAME]] [-n NAMESPACE] [--user USER]`. Returns `None` for any other
     /// query.
-    pub(in crate::cli) fn parse(text: &str) -> Option<AuditLogQuery> {
+    pub(crate) fn parse(text: &str) -> Option<AuditLogQuery> {
         let mut words = text.split_whitespace();
         if words.next() != Some(AUDIT) {
             return None;
@@ -67,12 +67,7 @@ impl AuditLogQuery {
     }
 
     /// Prints the matching entries so far, oldest first.
-    pub(in crate::cli) fn print(
-        &self,
-        run: &Run,
-        as_json: bool,
-        screen: &mut CliScreen,
-    ) -> CliExit {
+    pub(crate) fn print(&self, run: &Run, as_json: bool, screen: &mut CliScreen) -> CliExit {
         let Some(observation) = run.seen() else { return CliExit::Success };
         let entries: Vec<_> =
             observation.trail.iter().filter(|(_, event)| self.matches(event)).collect();

@@ -18,12 +18,7 @@ use crate::cli::output::console::{CliScreen, Paint};
 const MAX_EXPANDED_KEYS: usize = 12;
 
 /// Prints the value of a key, or the keys under a prefix.
-pub(in crate::cli) fn show(
-    run: &Run,
-    prefix: &str,
-    as_json: bool,
-    screen: &mut CliScreen,
-) -> CliExit {
+pub(crate) fn show(run: &Run, prefix: &str, as_json: bool, screen: &mut CliScreen) -> CliExit {
     let folder = prefix.trim_end_matches('/');
     let pairs = etcd_key_tree::filter_by_folder(run.sim().world().stored_pairs(folder), folder);
     if as_json {

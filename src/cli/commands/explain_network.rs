@@ -15,7 +15,7 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, Paint};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum NetworkQuery {
+pub(crate) enum NetworkQuery {
     /// The network path of this client's requests.
     Request(String),
     /// The DNS records of this Service.
@@ -25,7 +25,7 @@ pub(in crate::cli) enum NetworkQuery {
 impl NetworkQuery {
     /// Parses `request CLIENT`, `dns NAME`, `dns NAMESPACE/NAME` or `dns NAME.NAMESPACE…`. Returns `None` for
     /// any other query.
-    pub(in crate::cli) fn parse(text: &str) -> Option<NetworkQuery> {
+    pub(crate) fn parse(text: &str) -> Option<NetworkQuery> {
         let (keyword, rest) = text.trim().split_once(' ')?;
         let rest = rest.trim();
         let service = || match rest.split_once('/') {
@@ -44,12 +44,7 @@ impl NetworkQuery {
     }
 
     /// Prints the result at the run's current time.
-    pub(in crate::cli) fn print(
-        &self,
-        run: &Run,
-        as_json: bool,
-        screen: &mut CliScreen,
-    ) -> CliExit {
+    pub(crate) fn print(&self, run: &Run, as_json: bool, screen: &mut CliScreen) -> CliExit {
         let Some(observation) = run.seen() else { return CliExit::Success };
         let lang = if as_json { Lang::En } else { screen.lang };
         let sections = match self {

@@ -19,7 +19,7 @@ const CAN_I: &str = "can-i";
 
 /// A `who-can` or `can-i` query.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::cli) struct PermissionQuery {
+pub(crate) struct PermissionQuery {
     verb: String,
     resource: String,
     /// Empty for the whole cluster.
@@ -31,7 +31,7 @@ pub(in crate::cli) struct PermissionQuery {
 impl PermissionQuery {
     /// Parses `who-can VERB RESOURCE [-n NAMESPACE | -A]`, or `can-i` with the same arguments plus `--as USER
     /// [--as-group GROUP]…`. Returns `None` for any other query.
-    pub(in crate::cli) fn parse(text: &str) -> Option<PermissionQuery> {
+    pub(crate) fn parse(text: &str) -> Option<PermissionQuery> {
         let mut words = text.split([' ', '=']).filter(|word| !word.is_empty());
         let keyword = words.next().filter(|word| [WHO_CAN, CAN_I].contains(word))?;
         let (verb, resource) = (words.next()?, words.next()?);
@@ -51,12 +51,7 @@ impl PermissionQuery {
     }
 
     /// Prints the result, based on the current roles and bindings.
-    pub(in crate::cli) fn print(
-        &self,
-        run: &Run,
-        as_json: bool,
-        screen: &mut CliScreen,
-    ) -> CliExit {
+    pub(crate) fn print(&self, run: &Run, as_json: bool, screen: &mut CliScreen) -> CliExit {
         let Some(observation) = run.seen() else { return CliExit::Success };
         if let Some((user, groups)) = self.user.clone() {
             let PermissionQuery { verb, resource, namespace, .. } = self.clone();

@@ -26,7 +26,7 @@ use crate::cli::{number_format, shared_options};
 use report::{ShrunkViolation, StormSummary};
 
 use crate::cli::bug_option;
-pub(in crate::cli) use workers::reproduction_hint;
+pub(crate) use workers::reproduction_hint;
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "storm", alias: "firtina", define, run };

@@ -13,11 +13,7 @@ use crate::cli::input_sources::built_in_names;
 use crate::cli::output::console::{CliScreen, OutputOptions, print_stderr};
 
 /// Prints clap's help to stdout, or its error to stderr.
-pub(in crate::cli) fn report_clap_error(
-    error: &clap::Error,
-    args: &[String],
-    lang: Lang,
-) -> CliExit {
+pub(crate) fn report_clap_error(error: &clap::Error, args: &[String], lang: Lang) -> CliExit {
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {
         let mut screen = CliScreen::new(lang, OutputOptions::default());
         screen.write(&error.to_string());

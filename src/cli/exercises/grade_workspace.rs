@@ -26,7 +26,7 @@ use crate::cli::{
 };
 
 /// The environment variable that holds the class name.
-pub(in crate::cli) const CLASS_ENV_VAR: &str = "PROVA_CLASS";
+pub(crate) const CLASS_ENV_VAR: &str = "PROVA_CLASS";
 
 /// Restricts reads to the directory of one exercise.
 struct ExerciseDirSources {
@@ -43,7 +43,7 @@ impl Sources for ExerciseDirSources {
 /// Grades the exercises and prints `prova.grade/1`. Succeeds if all passed.
 ///
 /// Errors: the exit code, after reporting an invalid exercise.
-pub(in crate::cli) fn grade(
+pub(crate) fn grade(
     ids: &[&str],
     class: Option<&str>,
     screen: &mut CliScreen,

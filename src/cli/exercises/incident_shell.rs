@@ -131,7 +131,7 @@ fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Optio
 }
 
 /// Resolves a `-f` path against the current directory, then against the exercise's directory.
-pub(in crate::cli) fn resolve_manifest_path(exercise: &Exercise, name: &str) -> String {
+pub(crate) fn resolve_manifest_path(exercise: &Exercise, name: &str) -> String {
     let local = workspace_path(exercise, name);
     if !Path::new(name).exists() && Path::new(&local).exists() { local } else { name.to_owned() }
 }
@@ -139,7 +139,7 @@ pub(in crate::cli) fn resolve_manifest_path(exercise: &Exercise, name: &str) -> 
 /// Runs one kubectl command or `sleep`. `-f -` reads `input`, or standard input if it is `None`.
 ///
 /// Errors: the exit code, after reporting a failure to read or write the exercise's files.
-pub(in crate::cli) fn run_command(
+pub(crate) fn run_command(
     exercise: &Exercise,
     args: &[String],
     input: Option<&str>,
@@ -205,7 +205,7 @@ pub(in crate::cli) fn run_command(
 /// Runs a typed line. A here-document takes the following lines.
 ///
 /// Errors: as [`run_command`].
-pub(in crate::cli) fn run_line(
+pub(crate) fn run_line(
     exercise: &Exercise,
     line: &str,
     following: impl Iterator<Item = String>,
@@ -229,7 +229,7 @@ pub(in crate::cli) fn run_line(
 ///
 /// Errors: the exit code, after reporting that the exercise is not an incident, a server or file error, or a
 /// concurrent change to the journal.
-pub(in crate::cli) fn serve(exercise: &Exercise, screen: &mut CliScreen) -> Result<(), CliExit> {
+pub(crate) fn serve(exercise: &Exercise, screen: &mut CliScreen) -> Result<(), CliExit> {
     let lang = screen.lang;
     if exercise.incident.is_none() {
         let text = IncidentText::NoIncident.fill(lang, &[("id", &exercise.id)]);

@@ -28,7 +28,7 @@ use crate::cli::{
 /// Loads an exercise in the user's language.
 ///
 /// Errors: the exit code, after reporting that the exercise is invalid.
-pub(in crate::cli) fn load_exercise(id: &str, screen: &mut CliScreen) -> Result<Exercise, CliExit> {
+pub(crate) fn load_exercise(id: &str, screen: &mut CliScreen) -> Result<Exercise, CliExit> {
     let Some(loaded) = localized_exercise(id, screen.lang) else { return Err(CliExit::Usage) };
     let errors = ron_loader::errors(&loaded, screen.lang);
     loaded.value.ok_or_else(|| {
@@ -37,12 +37,12 @@ pub(in crate::cli) fn load_exercise(id: &str, screen: &mut CliScreen) -> Result<
     })
 }
 
-pub(in crate::cli) fn report_invalid_exercise(error: &str, screen: &mut CliScreen) -> CliExit {
+pub(crate) fn report_invalid_exercise(error: &str, screen: &mut CliScreen) -> CliExit {
     screen.error(&CourseMessage::Broken.fill(screen.lang, &[("why", error)]));
     CliExit::Invalid
 }
 
-pub(in crate::cli) fn state_label(state: ExerciseState) -> CourseMessage {
+pub(crate) fn state_label(state: ExerciseState) -> CourseMessage {
     match state {
         ExerciseState::New => CourseMessage::New,
         ExerciseState::Tried => CourseMessage::Tried,
@@ -52,7 +52,7 @@ pub(in crate::cli) fn state_label(state: ExerciseState) -> CourseMessage {
 }
 
 /// Prints every exercise with its state.
-pub(in crate::cli) fn print_list(progress: &LearnerProgress, screen: &mut CliScreen) {
+pub(crate) fn print_list(progress: &LearnerProgress, screen: &mut CliScreen) {
     let (lang, ids) = (screen.lang, embedded_assets::exercise_ids());
     if ids.is_empty() {
         screen.line(CourseMessage::NoExercises.text(lang));
@@ -82,7 +82,7 @@ pub(in crate::cli) fn print_list(progress: &LearnerProgress, screen: &mut CliScr
 }
 
 /// Reveals the next hint and prints it after the earlier ones.
-pub(in crate::cli) fn print_next_hint(
+pub(crate) fn print_next_hint(
     exercise: &Exercise,
     progress: &mut LearnerProgress,
     screen: &mut CliScreen,
@@ -104,10 +104,7 @@ pub(in crate::cli) fn print_next_hint(
 /// Restores the starter files and backs up the learner's version.
 ///
 /// Errors: the exit code, after reporting a file error.
-pub(in crate::cli) fn reset(
-    exercise: &Exercise,
-    screen: &mut CliScreen,
-) -> Result<CliExit, CliExit> {
+pub(crate) fn reset(exercise: &Exercise, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let mut file = exercise.learner_paths().join(", ");
     let mut old = learner_workspace::reset(exercise).map_err(|error| error.report(screen))?;
     if exercise.program.is_some() {
@@ -120,7 +117,7 @@ pub(in crate::cli) fn reset(
 }
 
 /// Prints the reference solution if the exercise is solved or skipped.
-pub(in crate::cli) fn print_solution(
+pub(crate) fn print_solution(
     exercise: &Exercise,
     progress: &LearnerProgress,
     screen: &mut CliScreen,
@@ -136,7 +133,7 @@ pub(in crate::cli) fn print_solution(
 }
 
 /// Prints the task and the files to edit.
-pub(in crate::cli) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
+pub(crate) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
     let lang = screen.lang;
     let args = [
         ("id", exercise.id.clone()),
@@ -165,17 +162,17 @@ pub(in crate::cli) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(in crate::cli) struct GradingOptions {
+pub(crate) struct GradingOptions {
     /// Whether this counts as an attempt, because the file changed since the last verdict.
-    pub(in crate::cli) is_attempt: bool,
+    pub(crate) is_attempt: bool,
     /// Whether line mode is active, where a letter requests a hint.
-    pub(in crate::cli) line_mode: bool,
+    pub(crate) line_mode: bool,
 }
 
 /// Grades the learner's current file and saves the progress.
 ///
 /// Errors: the exit code, after reporting an invalid exercise or a failure to save the progress.
-pub(in crate::cli) fn grade_and_save(
+pub(crate) fn grade_and_save(
     exercise: &Exercise,
     progress: &mut LearnerProgress,
     options: GradingOptions,

@@ -30,7 +30,7 @@ const KIT_FILES: [(&str, &str); 2] =
 /// Compiles the learner's program, runs it in the exercise, and saves its actions as the learner's scenario.
 ///
 /// Errors: the exit code, after reporting a file error, a missing compiler or a faulty program.
-pub(in crate::cli) fn run_with_messages(
+pub(crate) fn run_with_messages(
     exercise: &Exercise,
     part: &ProgramRole,
     screen: &mut CliScreen,
@@ -52,7 +52,7 @@ pub(in crate::cli) fn run_with_messages(
 /// Like `run_with_messages`, without printing progress.
 ///
 /// Errors: a message and the exit code.
-pub(in crate::cli) fn build_and_run(
+pub(crate) fn build_and_run(
     exercise: &Exercise,
     part: &ProgramRole,
     lang: Lang,
@@ -76,14 +76,12 @@ fn folder(exercise: &Exercise) -> String {
 }
 
 /// The file that the learner writes.
-pub(in crate::cli) fn source_path(exercise: &Exercise) -> String {
+pub(crate) fn source_path(exercise: &Exercise) -> String {
     format!("{}/src/main.rs", folder(exercise))
 }
 
 /// Restores the starter program. Returns the name of the backup of the learner's version.
-pub(in crate::cli) fn reset(
-    exercise: &Exercise,
-) -> Result<Option<String>, file_error::FileAccessError> {
+pub(crate) fn reset(exercise: &Exercise) -> Result<Option<String>, file_error::FileAccessError> {
     let backup = learner_workspace::back_up(&source_path(exercise))?;
     create_package(exercise)?;
     Ok(backup)

@@ -25,7 +25,7 @@ use crate::cli::run_setup::show_errors;
 
 /// The user's custom key bindings for the dashboard.
 const KEYS_FILE: &str = ".prova/tuslar.ron";
-pub(in crate::cli) const PROGRESS_FILE: &str = hosting::PROGRESS_FILE;
+pub(crate) const PROGRESS_FILE: &str = hosting::PROGRESS_FILE;
 /// The suffix for the backup of a corrupt progress file.
 const CORRUPT_SUFFIX: &str = ".bozuk";
 
@@ -66,12 +66,12 @@ impl FileStore for WorkspaceDir {
 }
 
 /// Creates the starter and task files that do not exist yet.
-pub(in crate::cli) fn create_files(exercise: &Exercise) -> Result<(), FileAccessError> {
+pub(crate) fn create_files(exercise: &Exercise) -> Result<(), FileAccessError> {
     hosting::create_exercise_files(exercise, &mut WorkspaceDir::for_exercise(exercise))
 }
 
 /// Restores the starter files. Returns the name of the backup of the learner's version.
-pub(in crate::cli) fn reset(exercise: &Exercise) -> Result<Option<String>, FileAccessError> {
+pub(crate) fn reset(exercise: &Exercise) -> Result<Option<String>, FileAccessError> {
     // Another process may have compared the journal but not yet written it.
     let lock = exercise.incident.as_ref().and_then(|_| atomic_write::lock().ok());
     let backup =
@@ -82,7 +82,7 @@ pub(in crate::cli) fn reset(exercise: &Exercise) -> Result<Option<String>, FileA
 }
 
 /// Renames a file to a backup name and returns that name, or `None` if the file does not exist.
-pub(in crate::cli) fn back_up(name: &str) -> Result<Option<String>, FileAccessError> {
+pub(crate) fn back_up(name: &str) -> Result<Option<String>, FileAccessError> {
     match checked_path(name).and_then(|path| rename_unique(path, &format!("{name}.eski"))) {
         Ok(old) => Ok(Some(old)),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
@@ -129,8 +129,7 @@ fn back_up_corrupt_progress(_lock: &atomic_write::Lock) -> Result<String, FileAc
 }
 
 /// Loads the progress. If the file is corrupt, returns empty progress and the name of its backup.
-pub(in crate::cli) fn load_or_recover() -> Result<(LearnerProgress, Option<String>), FileAccessError>
-{
+pub(crate) fn load_or_recover() -> Result<(LearnerProgress, Option<String>), FileAccessError> {
     // Reading takes no lock, so that it works in a read-only folder and creates nothing.
     match read_progress()? {
         StoredProgress::Missing => Ok((LearnerProgress::default(), None)),
@@ -155,7 +154,7 @@ fn load_or_recover_locked(
 
 /// Loads this directory's progress, or else the user's. A corrupt file is backed up; the warning is printed
 /// and also returned for the dashboard.
-pub(in crate::cli) fn load_progress(
+pub(crate) fn load_progress(
     screen: &mut CliScreen,
 ) -> Result<(LearnerProgress, Option<String>), CliExit> {
     let (mut progress, backup) = load_or_recover().map_err(|error| error.report(screen))?;
@@ -173,7 +172,7 @@ pub(in crate::cli) fn load_progress(
 }
 
 /// The backups of corrupt progress files, oldest first.
-pub(in crate::cli) fn corrupt_backups() -> Result<Vec<String>, FileAccessError> {
+pub(crate) fn corrupt_backups() -> Result<Vec<String>, FileAccessError> {
     let path = Path::new(PROGRESS_FILE);
     let (folder, prefix) =
         (path.parent().unwrap_or(path), format!("{PROGRESS_FILE}{CORRUPT_SUFFIX}"));
@@ -197,21 +196,21 @@ pub(in crate::cli) fn corrupt_backups() -> Result<Vec<String>, FileAccessError> 
     Ok(backups.into_iter().map(|(_, name)| name).collect())
 }
 
-pub(in crate::cli) fn read_bytes(name: &str) -> Result<Vec<u8>, FileAccessError> {
+pub(crate) fn read_bytes(name: &str) -> Result<Vec<u8>, FileAccessError> {
     crate::cli::read_text_file::read(name)
         .map(String::into_bytes)
         .map_err(|error| read_error(name, error))
 }
 
 /// Whether the exercise's file exists and differs from the starter, ignoring line endings.
-pub(in crate::cli) fn is_edited(exercise: &Exercise) -> bool {
+pub(crate) fn is_edited(exercise: &Exercise) -> bool {
     let text = exercise.learner_text(&InputSources::new(exercise.lang));
     !text.is_empty() && !exercise.is_starter_text(&text)
 }
 
 /// Loads the user's key bindings. On an error the defaults are used; the message is printed and also returned
 /// for the dashboard.
-pub(in crate::cli) fn load_keymap(screen: &mut CliScreen) -> (Keymap, Option<String>) {
+pub(crate) fn load_keymap(screen: &mut CliScreen) -> (Keymap, Option<String>) {
     let lang = screen.lang;
     let text = match crate::cli::read_text_file::read(KEYS_FILE) {
         Ok(text) => text,
@@ -250,22 +249,19 @@ fn update(change: impl FnOnce(&mut LearnerProgress)) -> Result<(), FileAccessErr
 }
 
 /// Merges the record of one exercise into the progress on the disk.
-pub(in crate::cli) fn save_record(
-    progress: &LearnerProgress,
-    id: &str,
-) -> Result<(), FileAccessError> {
+pub(crate) fn save_record(progress: &LearnerProgress, id: &str) -> Result<(), FileAccessError> {
     update(|stored| hosting::merge_record(stored, progress, id))
 }
 
 /// Merges these records into the progress file, keeping the better of each.
-pub(in crate::cli) fn merge_progress(progress: &LearnerProgress) -> Result<(), FileAccessError> {
+pub(crate) fn merge_progress(progress: &LearnerProgress) -> Result<(), FileAccessError> {
     update(|stored| stored.merge(progress))
 }
 
 /// Atomically replaces a file under the current directory.
 ///
 /// Errors: the file cannot be written.
-pub(in crate::cli) fn write_file(name: &str, text: &str) -> std::io::Result<()> {
+pub(crate) fn write_file(name: &str, text: &str) -> std::io::Result<()> {
     atomic_write::replace(checked_path(name)?, text.as_bytes())
 }
 
@@ -280,7 +276,7 @@ fn checked_path(name: &str) -> std::io::Result<&Path> {
 
 /// As [`load_progress`], for the dashboard, which plays scenarios without a progress too: one of a
 /// later version is only a warning.
-pub(in crate::cli) fn progress_or_warning(
+pub(crate) fn progress_or_warning(
     screen: &mut CliScreen,
 ) -> Result<(LearnerProgress, Option<String>), CliExit> {
     let bytes = read_bytes(PROGRESS_FILE).unwrap_or_default();

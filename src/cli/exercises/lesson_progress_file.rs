@@ -20,14 +20,14 @@ fn read_user_copy() -> LessonProgress {
 }
 
 /// The progress of this folder, or the user's if the folder has none that can be read.
-pub(in crate::cli) fn read() -> LessonProgress {
+pub(crate) fn read() -> LessonProgress {
     read_from(Path::new(LESSONS_FILE)).unwrap_or_else(read_user_copy)
 }
 
 /// Merges `progress` into both files.
 ///
 /// Errors: the folder's file cannot be written.
-pub(in crate::cli) fn save(progress: &LessonProgress) -> Result<(), FileAccessError> {
+pub(crate) fn save(progress: &LessonProgress) -> Result<(), FileAccessError> {
     let mut merged = progress.clone();
     let written = user_data::update(Path::new(LESSONS_FILE), LessonProgress::parse, |stored| {
         merged = stored.unwrap_or_else(read_user_copy);

@@ -98,7 +98,7 @@ fn next_open(id: &str, progress: &LearnerProgress) -> Option<&'static str> {
 }
 
 /// An exercise session in line mode.
-pub(in crate::cli) struct LineModeSession<'p> {
+pub(crate) struct LineModeSession<'p> {
     exercise: Exercise,
     progress: &'p mut LearnerProgress,
     /// The file version that was graded last.
@@ -114,7 +114,7 @@ impl<'p> LineModeSession<'p> {
     /// Creates the exercise's files, prints its task and grades the current state.
     ///
     /// Errors: the exit code, after reporting a file error or an invalid exercise.
-    pub(in crate::cli) fn start(
+    pub(crate) fn start(
         exercise: Exercise,
         progress: &'p mut LearnerProgress,
         is_interactive: bool,
@@ -137,7 +137,7 @@ impl<'p> LineModeSession<'p> {
     /// of the last verdict.
     ///
     /// Errors: as [`begin`](LineModeSession::start).
-    pub(in crate::cli) fn run(
+    pub(crate) fn run(
         mut self,
         lines: &Receiver<String>,
         screen: &mut CliScreen,
@@ -297,7 +297,7 @@ fn print_help(screen: &mut CliScreen) {
     clippy::disallowed_methods,
     reason = "a face may wait for a person on a thread of its own"
 )]
-pub(in crate::cli) fn spawn_stdin_reader() -> Receiver<String> {
+pub(crate) fn spawn_stdin_reader() -> Receiver<String> {
     let (sender, receiver) = channel();
     std::thread::spawn(move || {
         // Invalid UTF-8 becomes an unknown command instead of ending the input.

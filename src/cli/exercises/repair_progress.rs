@@ -75,7 +75,7 @@ impl RepairedProgress {
 /// Rebuilds the progress file.
 ///
 /// Errors: the exit code, after reporting a file error.
-pub(in crate::cli) fn repair(screen: &mut CliScreen) -> Result<CliExit, CliExit> {
+pub(crate) fn repair(screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let (progress, backup) =
         learner_workspace::load_or_recover().map_err(|error| error.report(screen))?;

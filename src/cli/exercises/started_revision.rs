@@ -11,17 +11,17 @@ use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::{CliScreen, Paint};
 
 /// [`hosting::record_revision`] in the current folder.
-pub(in crate::cli) fn record(exercise: &Exercise, file: &str, companion: &str) {
+pub(crate) fn record(exercise: &Exercise, file: &str, companion: &str) {
     hosting::record_revision(exercise, file, companion, &mut WorkspaceDir::for_exercise(exercise));
 }
 
 /// Reads the revision from the learner's directory.
-pub(in crate::cli) fn read_revision(exercise: &Exercise) -> RevisionStatus {
+pub(crate) fn read_revision(exercise: &Exercise) -> RevisionStatus {
     RevisionStatus::from_workspace(exercise, &InputSources::new(exercise.lang))
 }
 
 /// If the exercise has changed, prints a notice and how to restart with its current revision.
-pub(in crate::cli) fn print_change_notice(
+pub(crate) fn print_change_notice(
     revision: RevisionStatus,
     id: &str,
     line_mode: bool,

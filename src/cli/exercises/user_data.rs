@@ -35,14 +35,14 @@ fn data_dir() -> Option<PathBuf> {
 }
 
 /// The path of a copy. `None` if `PROVA_CLASS` is set, because a teacher works in students' directories.
-pub(in crate::cli) fn copy_path(name: &str) -> Option<PathBuf> {
+pub(crate) fn copy_path(name: &str) -> Option<PathBuf> {
     data_dir().filter(|_| env_var(CLASS_ENV_VAR).is_none()).map(|folder| folder.join(name))
 }
 
 /// Updates a file with `change` while holding its lock. A corrupt file is backed up.
 ///
 /// Errors: the file cannot be read or written, or has a newer format version.
-pub(in crate::cli) fn update<T>(
+pub(crate) fn update<T>(
     path: &Path,
     parse: impl Fn(&str) -> Option<T>,
     change: impl FnOnce(Option<T>) -> String,
@@ -71,13 +71,13 @@ pub(in crate::cli) fn update<T>(
 }
 
 /// The readable part of the user's copy of the exercise progress.
-pub(in crate::cli) fn progress() -> LearnerProgress {
+pub(crate) fn progress() -> LearnerProgress {
     let text = copy_path(PROGRESS_FILE).and_then(|path| read_text_file::read(path).ok());
     text.map(|text| recover(PROGRESS_FILE, text.as_bytes()).progress).unwrap_or_default()
 }
 
 /// Merges a folder's progress into the copy.
-pub(in crate::cli) fn save_progress(local: &LearnerProgress) {
+pub(crate) fn save_progress(local: &LearnerProgress) {
     let Some(path) = copy_path(PROGRESS_FILE) else { return };
     let merged = |stored: Option<LearnerProgress>| {
         let mut stored = stored.unwrap_or_else(progress);
@@ -88,11 +88,11 @@ pub(in crate::cli) fn save_progress(local: &LearnerProgress) {
 }
 
 /// The language that was last chosen in the dashboard.
-pub(in crate::cli) fn language() -> Option<Lang> {
+pub(crate) fn language() -> Option<Lang> {
     Lang::from_code(read_text_file::read(data_dir()?.join(LANGUAGE_FILE)).ok()?.trim())
 }
 
-pub(in crate::cli) fn save_language(lang: Lang) {
+pub(crate) fn save_language(lang: Lang) {
     if let Some(folder) = data_dir() {
         let _ = atomic_write::replace(
             &folder.join(LANGUAGE_FILE),

@@ -34,7 +34,7 @@ use crate::cli::input_sources::InputSources;
 
 /// Watches the files of the open exercise, if any.
 #[derive(Debug)]
-pub(in crate::cli) struct ExerciseWatcher {
+pub(crate) struct ExerciseWatcher {
     open: Option<WatchedExercise>,
     sender: Sender<(u64, GradingUpdate)>,
     receiver: Receiver<(u64, GradingUpdate)>,
@@ -59,7 +59,7 @@ struct WatchedExercise {
 const MAX_MISSED_POLLS: u32 = 4;
 
 /// The modification time and size, which identify a saved version.
-pub(in crate::cli) type FileStamp = (SystemTime, u64);
+pub(crate) type FileStamp = (SystemTime, u64);
 
 struct GradingJob {
     number: u64,
@@ -69,7 +69,7 @@ struct GradingJob {
 }
 
 impl ExerciseWatcher {
-    pub(in crate::cli) fn new() -> ExerciseWatcher {
+    pub(crate) fn new() -> ExerciseWatcher {
         let (sender, receiver) = channel();
         ExerciseWatcher {
             open: None,
@@ -80,17 +80,17 @@ impl ExerciseWatcher {
         }
     }
 
-    pub(in crate::cli) fn is_watching(&self) -> bool {
+    pub(crate) fn is_watching(&self) -> bool {
         self.open.is_some()
     }
 
     /// Whether a grading job is running.
-    pub(in crate::cli) fn is_busy(&self) -> bool {
+    pub(crate) fn is_busy(&self) -> bool {
         !self.workers.is_empty()
     }
 
     /// Creates an exercise's files and grades their current state.
-    pub(in crate::cli) fn open_exercise(&mut self, id: &str, app: &mut App) {
+    pub(crate) fn open_exercise(&mut self, id: &str, app: &mut App) {
         self.open = None;
         let lang = app.look().lang;
         let Some(exercise) = localized_exercise(id, lang).and_then(|loaded| loaded.value) else {
@@ -117,7 +117,7 @@ impl ExerciseWatcher {
     }
 
     /// Restores the starter files and backs up the learner's version.
-    pub(in crate::cli) fn reset_exercise(&mut self, app: &mut App) {
+    pub(crate) fn reset_exercise(&mut self, app: &mut App) {
         let Some(open) = &mut self.open else { return };
         let lang = app.look().lang;
         match learner_workspace::reset(&open.exercise) {
@@ -134,12 +134,12 @@ impl ExerciseWatcher {
     }
 
     /// Skips grading after the dashboard itself has written the learner's file.
-    pub(in crate::cli) fn ignore_current_save(&mut self) {
+    pub(crate) fn ignore_current_save(&mut self) {
         self.open.iter_mut().for_each(|open| open.modified = file_stamp(&open.exercise));
     }
 
     /// Resolves a `-f` path, which may be in the open exercise's directory.
-    pub(in crate::cli) fn resolve_manifest_path(&self, name: &str) -> String {
+    pub(crate) fn resolve_manifest_path(&self, name: &str) -> String {
         let path = self
             .open
             .as_ref()
@@ -148,7 +148,7 @@ impl ExerciseWatcher {
     }
 
     /// Checks for a new save and forwards grading events. Returns whether a redraw is needed.
-    pub(in crate::cli) fn poll(&mut self, app: &mut App) -> bool {
+    pub(crate) fn poll(&mut self, app: &mut App) -> bool {
         let mut dirty = false;
         if let Some(open) = &mut self.open {
             let stamp = file_stamp(&open.exercise);
@@ -189,7 +189,7 @@ impl ExerciseWatcher {
     }
 
     /// Blocks until all grading has finished. Used for line-based output.
-    pub(in crate::cli) fn wait_until_idle(&mut self, app: &mut App) {
+    pub(crate) fn wait_until_idle(&mut self, app: &mut App) {
         while self.is_busy() {
             std::thread::sleep(std::time::Duration::from_millis(5));
             self.poll(app);
@@ -229,7 +229,7 @@ impl GradingJob {
 }
 
 /// The combined stamp of the learner's files, or `None` if one is missing.
-pub(in crate::cli) fn file_stamp(exercise: &Exercise) -> Option<FileStamp> {
+pub(crate) fn file_stamp(exercise: &Exercise) -> Option<FileStamp> {
     let stamp = |file: &String| {
         let metadata = std::fs::metadata(file).ok()?;
         Some((metadata.modified().ok()?, metadata.len()))

@@ -41,7 +41,7 @@ impl Drop for TempFile {
 }
 
 /// A name in the directory of `target` that is unique across calls and processes.
-pub(in crate::cli) fn temporary_name(target: &Path) -> PathBuf {
+pub(crate) fn temporary_name(target: &Path) -> PathBuf {
     static NEXT: AtomicU64 = AtomicU64::new(0);
     let number = NEXT.fetch_add(1, Ordering::Relaxed);
     target.with_file_name(format!(".prova-{}-{number}.tmp", std::process::id()))
@@ -50,7 +50,7 @@ pub(in crate::cli) fn temporary_name(target: &Path) -> PathBuf {
 /// Creates an unlinked file on the same file system as `target`. It disappears however the process ends.
 ///
 /// Errors: the folder cannot be written to.
-pub(in crate::cli) fn anonymous_sibling_file(target: &Path) -> io::Result<File> {
+pub(crate) fn anonymous_sibling_file(target: &Path) -> io::Result<File> {
     TempFile::create_sibling(target)?.file.try_clone()
 }
 
@@ -58,7 +58,7 @@ pub(in crate::cli) fn anonymous_sibling_file(target: &Path) -> io::Result<File> 
 /// replaced, not followed.
 ///
 /// Errors: any I/O error.
-pub(in crate::cli) fn replace_with(
+pub(crate) fn replace_with(
     path: &Path,
     fill: impl FnOnce(&mut File) -> io::Result<()>,
 ) -> io::Result<()> {
@@ -75,14 +75,14 @@ pub(in crate::cli) fn replace_with(
 /// Replaces or creates a file, creating its parent directories.
 ///
 /// Errors: any I/O error.
-pub(in crate::cli) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(crate) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     with_parent_dirs(path, || replace_with(path, |file| file.write_all(bytes)))
 }
 
 /// Creates a file and its parent directories.
 ///
 /// Errors: `AlreadyExists` if the path exists, or any other I/O error.
-pub(in crate::cli) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(crate) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
     if is_taken(path) {
         return Err(ErrorKind::AlreadyExists.into());
     }
@@ -101,21 +101,21 @@ pub(in crate::cli) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
 /// Renames a file without overwriting the target.
 ///
 /// Errors: `AlreadyExists` if the target exists, or any other I/O error.
-pub(in crate::cli) fn rename(from: &Path, to: &Path) -> io::Result<()> {
+pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
     // The empty file reserves the name against other programs.
     File::create_new(to)?;
     fs::rename(from, to).inspect_err(|_| drop(fs::remove_file(to)))
 }
 
 /// Whether the path exists, even as a dangling symbolic link.
-pub(in crate::cli) fn is_taken(path: &Path) -> bool {
+pub(crate) fn is_taken(path: &Path) -> bool {
     fs::symlink_metadata(path).is_ok()
 }
 
 /// Creates the parent directories of `path` and runs `write`. The new directories are removed if it fails.
 ///
 /// Errors: those of `write` or of creating a directory.
-pub(in crate::cli) fn with_parent_dirs<T>(
+pub(crate) fn with_parent_dirs<T>(
     path: &Path,
     write: impl FnOnce() -> io::Result<T>,
 ) -> io::Result<T> {
@@ -137,7 +137,7 @@ pub(in crate::cli) fn with_parent_dirs<T>(
 }
 
 /// Resolves all symbolic links in a path. The file itself need not exist.
-pub(in crate::cli) fn resolve_symlinks(path: &Path) -> PathBuf {
+pub(crate) fn resolve_symlinks(path: &Path) -> PathBuf {
     let mut path = path.to_owned();
     for _ in 0..MAX_SYMLINKS {
         let Ok(target) = fs::read_link(&path) else { break };
@@ -149,28 +149,28 @@ pub(in crate::cli) fn resolve_symlinks(path: &Path) -> PathBuf {
 }
 
 /// Whether a name, joined to a folder, stays inside that folder.
-pub(in crate::cli) fn stays_inside(name: &str) -> bool {
+pub(crate) fn stays_inside(name: &str) -> bool {
     let inside = |part: Component<'_>| matches!(part, Component::Normal(_) | Component::CurDir);
     Path::new(name).components().all(inside)
 }
 
 /// The lock of `.prova`; it is released when dropped, or when the process ends.
 #[must_use]
-pub(in crate::cli) struct Lock {
+pub(crate) struct Lock {
     _file: File,
 }
 
 /// Waits for the lock of `.prova`. It is not reentrant.
 ///
 /// Errors: the folder cannot be written to.
-pub(in crate::cli) fn lock() -> io::Result<Lock> {
+pub(crate) fn lock() -> io::Result<Lock> {
     lock_at(Path::new(LOCK_FILE))
 }
 
 /// Like `lock`, for the lock file at `path`.
 ///
 /// Errors: the folder cannot be written to.
-pub(in crate::cli) fn lock_at(path: &Path) -> io::Result<Lock> {
+pub(crate) fn lock_at(path: &Path) -> io::Result<Lock> {
     let file = with_parent_dirs(path, || match File::create_new(path) {
         // Not `create`, which would follow a link that leads out of the folder.
         Err(error) if error.kind() == ErrorKind::AlreadyExists => {

@@ -34,7 +34,7 @@ static MARKER: LazyLock<String> =
 
 /// When to use colour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::cli) enum Colour {
+pub(crate) enum Colour {
     /// On a terminal, unless `NO_COLOR` is set.
     #[default]
     Auto,
@@ -43,19 +43,19 @@ pub(in crate::cli) enum Colour {
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-pub(in crate::cli) struct OutputOptions {
-    pub(in crate::cli) colour: Colour,
+pub(crate) struct OutputOptions {
+    pub(crate) colour: Colour,
     /// Use words instead of symbols.
-    pub(in crate::cli) plain: bool,
+    pub(crate) plain: bool,
     /// Print only the result.
-    pub(in crate::cli) quiet: bool,
+    pub(crate) quiet: bool,
     /// Show every event instead of summaries.
-    pub(in crate::cli) verbose: bool,
+    pub(crate) verbose: bool,
 }
 
 /// A text style. Color is never the only way that information is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum Paint {
+pub(crate) enum Paint {
     Plain,
     Good,
     Warning,
@@ -80,17 +80,17 @@ impl Paint {
 
 /// Buffered stdout with the output settings and global options.
 #[derive(Debug)]
-pub(in crate::cli) struct CliScreen {
-    pub(in crate::cli) lang: Lang,
-    pub(in crate::cli) options: OutputOptions,
+pub(crate) struct CliScreen {
+    pub(crate) lang: Lang,
+    pub(crate) options: OutputOptions,
     /// The errors reported so far, for a report file that must repeat them.
-    pub(in crate::cli) errors: Vec<String>,
+    pub(crate) errors: Vec<String>,
     /// The `--catalog` directories, which apply to every command.
-    pub(in crate::cli) catalog: Vec<String>,
+    pub(crate) catalog: Vec<String>,
     /// The folder of `--course`.
-    pub(in crate::cli) course: Option<String>,
+    pub(crate) course: Option<String>,
     /// Whether the result is printed as JSON.
-    pub(in crate::cli) is_json: bool,
+    pub(crate) is_json: bool,
     /// The progress line, which is cleared before each write.
     pub(super) progress: ProgressLine,
     out: BufWriter<Stdout>,
@@ -104,7 +104,7 @@ pub(in crate::cli) struct CliScreen {
 }
 
 impl CliScreen {
-    pub(in crate::cli) fn new(lang: Lang, options: OutputOptions) -> Self {
+    pub(crate) fn new(lang: Lang, options: OutputOptions) -> Self {
         let out = std::io::stdout();
         let (colour, width) = (has_colour(options, &out), width(terminal_size_of(&out)));
         let out = BufWriter::new(out);
@@ -126,7 +126,7 @@ impl CliScreen {
     }
 
     /// Writes to stderr from now on.
-    pub(in crate::cli) fn redirect_to_stderr(&mut self) {
+    pub(crate) fn redirect_to_stderr(&mut self) {
         self.flush();
         let out = std::io::stderr();
         (self.colour, self.width) = (has_colour(self.options, &out), width(terminal_size_of(&out)));
@@ -134,7 +134,7 @@ impl CliScreen {
     }
 
     /// Flushes and returns the exit code. If the results could not be written, prints an error and returns 6.
-    pub(in crate::cli) fn finish(mut self, exit: CliExit) -> CliExit {
+    pub(crate) fn finish(mut self, exit: CliExit) -> CliExit {
         self.flush();
         let Some(error) = &self.write_error else { return exit };
         let lang = self.lang;
@@ -145,22 +145,22 @@ impl CliScreen {
     }
 
     /// The terminal's width in columns, or `None` for a pipe or a file.
-    pub(in crate::cli) fn width(&self) -> Option<usize> {
+    pub(crate) fn width(&self) -> Option<usize> {
         self.width
     }
 
     /// Whether a write has failed, so that further output is dropped.
-    pub(in crate::cli) fn is_closed(&self) -> bool {
+    pub(crate) fn is_closed(&self) -> bool {
         self.closed
     }
 
     /// Writes text, with its control characters escaped.
-    pub(in crate::cli) fn write(&mut self, text: &str) {
+    pub(crate) fn write(&mut self, text: &str) {
         self.write_raw(&render_escapes(text));
     }
 
     /// Writes without escaping, for text that is already escaped and has its own colors.
-    pub(in crate::cli) fn write_raw(&mut self, text: &str) {
+    pub(crate) fn write_raw(&mut self, text: &str) {
         if self.closed {
             return;
         }
@@ -182,18 +182,12 @@ impl CliScreen {
     }
 
     /// Writes a line.
-    pub(in crate::cli) fn line(&mut self, text: &str) {
+    pub(crate) fn line(&mut self, text: &str) {
         self.write(&format!("{text}\n"));
     }
 
     /// Writes a line, wrapped at the terminal's width with a hanging indent.
-    pub(in crate::cli) fn write_wrapped(
-        &mut self,
-        head: &str,
-        text: &str,
-        paint: Paint,
-        indent: usize,
-    ) {
+    pub(crate) fn write_wrapped(&mut self, head: &str, text: &str, paint: Paint, indent: usize) {
         let max_width = self.width.map_or(usize::MAX, |width| width.saturating_sub(indent).max(20));
         let mut first = true;
         for part in wrap_words(text, max_width) {
@@ -205,7 +199,7 @@ impl CliScreen {
     }
 
     /// A pass or fail symbol, or a word in plain output.
-    pub(in crate::cli) fn status_mark(&self, passed: bool) -> String {
+    pub(crate) fn status_mark(&self, passed: bool) -> String {
         let (sign, word, paint) = if passed {
             ("✔", VerdictText::Held, Paint::Good)
         } else {
@@ -215,7 +209,7 @@ impl CliScreen {
         self.styled(text, paint)
     }
 
-    pub(in crate::cli) fn flush(&mut self) {
+    pub(crate) fn flush(&mut self) {
         if !self.closed {
             let flushed = self.out.flush();
             self.record_write_result(flushed);
@@ -223,7 +217,7 @@ impl CliScreen {
     }
 
     /// Applies a style if color is enabled. Only this module can write the result.
-    pub(in crate::cli) fn styled(&self, text: &str, paint: Paint) -> String {
+    pub(crate) fn styled(&self, text: &str, paint: Paint) -> String {
         if self.colour && paint != Paint::Plain && !text.is_empty() {
             format!("{marker}{}m{text}{marker}0m", paint.code(), marker = *MARKER)
         } else {
@@ -232,7 +226,7 @@ impl CliScreen {
     }
 
     /// Prints a message to stderr, unless `--quiet` is set.
-    pub(in crate::cli) fn info(&mut self, text: &str) {
+    pub(crate) fn info(&mut self, text: &str) {
         if !self.options.quiet {
             self.flush();
             print_stderr(text);
@@ -240,7 +234,7 @@ impl CliScreen {
     }
 
     /// Prints an error to stderr and records it.
-    pub(in crate::cli) fn error(&mut self, text: &str) {
+    pub(crate) fn error(&mut self, text: &str) {
         self.errors.push(text.to_owned());
         self.flush();
         print_stderr(text);
@@ -248,7 +242,7 @@ impl CliScreen {
 }
 
 /// Prints a line to stderr, ignoring write errors.
-pub(in crate::cli) fn print_stderr(text: &str) {
+pub(crate) fn print_stderr(text: &str) {
     let _ = writeln!(std::io::stderr().lock(), "{}", render_escapes(text.trim_end()));
 }
 
@@ -276,7 +270,7 @@ fn width(size: Option<(Width, Height)>) -> Option<usize> {
 }
 
 /// Whether the environment disables color.
-pub(in crate::cli) fn no_colour() -> bool {
+pub(crate) fn no_colour() -> bool {
     let set = |name: &str| std::env::var_os(name).is_some_and(|value| !value.is_empty());
     set("NO_COLOR") || std::env::var_os("TERM").is_some_and(|term| term == "dumb")
 }

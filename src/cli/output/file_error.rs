@@ -9,7 +9,7 @@ use crate::cli::output::io_error_messages::describe_io_error;
 
 /// A failure to read or write a file.
 #[derive(Debug)]
-pub(in crate::cli) struct FileAccessError {
+pub(crate) struct FileAccessError {
     name: String,
     /// The message for the failed operation: reading or writing.
     message: CliMessage,
@@ -17,24 +17,24 @@ pub(in crate::cli) struct FileAccessError {
 }
 
 impl FileAccessError {
-    pub(in crate::cli) fn text(&self, lang: Lang) -> String {
+    pub(crate) fn text(&self, lang: Lang) -> String {
         let args = [("file", self.name.clone()), ("reason", describe_io_error(&self.error, lang))];
         self.message.fill(lang, &args)
     }
 
-    pub(in crate::cli) fn into_io_error(self) -> std::io::Error {
+    pub(crate) fn into_io_error(self) -> std::io::Error {
         self.error
     }
 
     /// Prints the error to stderr and returns the exit code.
-    pub(in crate::cli) fn report(&self, screen: &mut CliScreen) -> CliExit {
+    pub(crate) fn report(&self, screen: &mut CliScreen) -> CliExit {
         let text = self.text(screen.lang);
         screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
         CliExit::Io
     }
 }
 
-pub(in crate::cli) fn write_error(name: &str) -> impl Fn(std::io::Error) -> FileAccessError {
+pub(crate) fn write_error(name: &str) -> impl Fn(std::io::Error) -> FileAccessError {
     move |error| FileAccessError {
         name: name.to_owned(),
         message: CliMessage::FileUnwritable,
@@ -42,6 +42,6 @@ pub(in crate::cli) fn write_error(name: &str) -> impl Fn(std::io::Error) -> File
     }
 }
 
-pub(in crate::cli) fn read_error(name: &str, error: std::io::Error) -> FileAccessError {
+pub(crate) fn read_error(name: &str, error: std::io::Error) -> FileAccessError {
     FileAccessError { name: name.to_owned(), message: CliMessage::FileUnreadable, error }
 }

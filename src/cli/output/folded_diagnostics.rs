@@ -41,7 +41,7 @@ fn limit_per_code(
 
 /// Formats one line per warning, with the help text on the last of each code. Notes do not affect the
 /// verdict, so they get one line per code.
-pub(in crate::cli) fn format_lines(
+pub(crate) fn format_lines(
     diagnostics: &[Diagnostic],
     files: &SourceFiles,
     lang: Lang,
@@ -69,11 +69,7 @@ pub(in crate::cli) fn format_lines(
 }
 
 /// Formats the diagnostics with their source locations, followed by a total.
-pub(in crate::cli) fn format_blocks(
-    diagnostics: &[Diagnostic],
-    files: &SourceFiles,
-    lang: Lang,
-) -> String {
+pub(crate) fn format_blocks(diagnostics: &[Diagnostic], files: &SourceFiles, lang: Lang) -> String {
     let mut blocks = Vec::new();
     for VisibleDiagnostic { diagnostic, hidden } in
         limit_per_code(diagnostics, |_| MAX_BLOCKS_PER_CODE)

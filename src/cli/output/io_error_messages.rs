@@ -27,7 +27,7 @@ const MESSAGES: &[(ErrorKind, IoErrorText)] = &[
     (ErrorKind::TimedOut, IoErrorText::Late),
 ];
 
-pub(in crate::cli) fn describe_io_error(error: &Error, lang: Lang) -> String {
+pub(crate) fn describe_io_error(error: &Error, lang: Lang) -> String {
     if let Some(text) = crate::cli::output::newer_format_files::describe_error(error, lang) {
         return text;
     }

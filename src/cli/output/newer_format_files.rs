@@ -33,23 +33,17 @@ impl fmt::Display for NewerFormatError {
 impl std::error::Error for NewerFormatError {}
 
 /// The localized message, if `error` wraps a `NewerFormatError`.
-pub(in crate::cli) fn describe_error(error: &Error, lang: Lang) -> Option<String> {
+pub(crate) fn describe_error(error: &Error, lang: Lang) -> Option<String> {
     Some(error.get_ref()?.downcast_ref::<NewerFormatError>()?.text(lang))
 }
 
 /// Errors: `bytes` is a progress file of a newer version.
-pub(in crate::cli) fn check_progress_version(
-    name: &str,
-    bytes: &[u8],
-) -> Result<(), FileAccessError> {
+pub(crate) fn check_progress_version(name: &str, bytes: &[u8]) -> Result<(), FileAccessError> {
     check_version(name, bytes, learner_progress::VERSION)
 }
 
 /// Errors: `bytes` is a session file of a newer version.
-pub(in crate::cli) fn check_session_version(
-    name: &str,
-    bytes: &[u8],
-) -> Result<(), FileAccessError> {
+pub(crate) fn check_session_version(name: &str, bytes: &[u8]) -> Result<(), FileAccessError> {
     check_version(name, bytes, LANGUAGE_VERSION.into())
 }
 

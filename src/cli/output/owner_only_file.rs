@@ -11,7 +11,7 @@ use crate::cli::output::atomic_write;
 /// Creates a new file directly, without a temporary file.
 ///
 /// Errors: `AlreadyExists` if the path exists, or any other I/O error.
-pub(in crate::cli) fn create_in_place(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(crate) fn create_in_place(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let mut options = OpenOptions::new();
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
@@ -24,14 +24,14 @@ pub(in crate::cli) fn create_in_place(path: &Path, bytes: &[u8]) -> io::Result<(
 /// Atomically creates a file, creating its parent directories.
 ///
 /// Errors: `AlreadyExists` if the path exists, or any other I/O error.
-pub(in crate::cli) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(crate) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
     write(path, bytes, atomic_write::rename)
 }
 
 /// Atomically replaces or creates a file, creating its parent directories.
 ///
 /// Errors: any I/O error.
-pub(in crate::cli) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(crate) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     write(path, bytes, |from, to| fs::rename(from, to))
 }
 

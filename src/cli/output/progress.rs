@@ -22,20 +22,20 @@ const TICK: Duration = Duration::from_millis(150);
 
 /// A progress line on stderr, which is cleared on drop.
 #[derive(Debug)]
-pub(in crate::cli) struct ProgressIndicator {
+pub(crate) struct ProgressIndicator {
     lang: Lang,
-    pub(in crate::cli) line: ProgressLine,
+    pub(crate) line: ProgressLine,
     /// The drawing thread, which stops when the sender is dropped.
     draw_thread: Option<(Sender<()>, JoinHandle<()>)>,
 }
 
 /// A handle for updating the progress line. It does nothing without a terminal.
 #[derive(Clone, Debug, Default)]
-pub(in crate::cli) struct ProgressLine(Option<ProgressBar>);
+pub(crate) struct ProgressLine(Option<ProgressBar>);
 
 impl ProgressIndicator {
     /// Starts showing progress with this label.
-    pub(in crate::cli) fn start(label: CliMessage, screen: &mut CliScreen) -> ProgressIndicator {
+    pub(crate) fn start(label: CliMessage, screen: &mut CliScreen) -> ProgressIndicator {
         // A program that reads our piped stdout may write to the same terminal without clearing the line.
         let is_visible = std::io::stderr().is_terminal() && std::io::stdout().is_terminal();
         if !is_visible || screen.is_json || screen.options.quiet || screen.options.plain {
@@ -68,7 +68,7 @@ impl ProgressIndicator {
     }
 
     /// Shows the progress of simulated time.
-    pub(in crate::cli) fn show_time(&self, now: SimTime, end: SimTime) {
+    pub(crate) fn show_time(&self, now: SimTime, end: SimTime) {
         let Some(bar) = &self.line.0 else { return };
         self.line.set_progress(now.as_nanos(), end.as_nanos());
         let [now, end] = [now, end].map(|time| number_format::timestamp(self.lang, time));
@@ -89,7 +89,7 @@ impl Drop for ProgressIndicator {
 }
 
 impl ProgressLine {
-    pub(in crate::cli) fn set_progress(&self, done: u64, total: u64) {
+    pub(crate) fn set_progress(&self, done: u64, total: u64) {
         let Some(bar) = &self.0 else { return };
         if bar.length().is_none() {
             set_template(bar, "{spinner} [{bar:20}] {wide_msg}");
@@ -102,7 +102,7 @@ impl ProgressLine {
 
     /// Hides the line while `write` runs. The argument is true if the line will be redrawn, so `write` must
     /// flush.
-    pub(in crate::cli) fn suspend<T>(&self, write: impl FnOnce(bool) -> T) -> T {
+    pub(crate) fn suspend<T>(&self, write: impl FnOnce(bool) -> T) -> T {
         match self.0.as_ref().filter(|bar| !bar.is_finished()) {
             Some(bar) => bar.suspend(|| write(true)),
             None => write(false),

@@ -26,7 +26,7 @@ struct TestCase {
 }
 
 /// The report of a finished run: its expectations, then the other reasons of its verdict.
-pub(in crate::cli) fn run_report(
+pub(crate) fn run_report(
     prepared: &PreparedPlan,
     run: &Run,
     report: &RunReport,
@@ -77,16 +77,12 @@ pub(in crate::cli) fn run_report(
 }
 
 /// The report of a run that gave no verdict: one test case with the errors that were shown.
-pub(in crate::cli) fn run_error_report(
-    files: &[String],
-    exit: CliExit,
-    errors: &[String],
-) -> String {
+pub(crate) fn run_error_report(files: &[String], exit: CliExit, errors: &[String]) -> String {
     error_report("prova run", files, exit, errors)
 }
 
 /// Like `run_error_report`, for any command.
-pub(in crate::cli) fn error_report(
+pub(crate) fn error_report(
     command: &str,
     files: &[String],
     exit: CliExit,
@@ -97,7 +93,7 @@ pub(in crate::cli) fn error_report(
 }
 
 /// Builds a report from test cases, each a name, a status and a failure message.
-pub(in crate::cli) fn cases_report(
+pub(crate) fn cases_report(
     suite: &str,
     properties: &[(String, String)],
     cases: Vec<(String, VerdictStatus, String)>,

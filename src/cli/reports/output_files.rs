@@ -28,23 +28,23 @@ use crate::cli::reports::recording_format::{FORMAT_VERSION, RecordingHeader, Rec
 
 /// The arguments of `run`.
 #[derive(Debug)]
-pub(in crate::cli) struct RunArgs {
-    pub(in crate::cli) files: Vec<String>,
-    pub(in crate::cli) overrides: Overrides,
+pub(crate) struct RunArgs {
+    pub(crate) files: Vec<String>,
+    pub(crate) overrides: Overrides,
     /// Where to write the trace.
-    pub(in crate::cli) trace: Option<String>,
+    pub(crate) trace: Option<String>,
     /// Where to write the recording.
-    pub(in crate::cli) record: Option<String>,
+    pub(crate) record: Option<String>,
     /// Where to write the JUnit report.
-    pub(in crate::cli) junit: Option<String>,
-    pub(in crate::cli) json: bool,
+    pub(crate) junit: Option<String>,
+    pub(crate) json: bool,
 }
 
 /// Paths of file descriptors. They are written in place, because their owner would not see a renamed file.
 const DESCRIPTOR_PREFIXES: [&str; 3] = ["/dev/fd", "/dev/stderr", "/proc"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::cli) enum OutputFileFormat {
+pub(crate) enum OutputFileFormat {
     /// `--trace` and `--record`.
     Recording,
     /// `--junit`.
@@ -54,7 +54,7 @@ pub(in crate::cli) enum OutputFileFormat {
 }
 
 /// The destination of a recording or a report.
-pub(in crate::cli) enum Destination {
+pub(crate) enum Destination {
     /// Standard output.
     Stdout,
     /// A device, pipe or file descriptor, which is written during the run.
@@ -91,7 +91,7 @@ impl Destination {
     /// Atomically writes the buffered output to its path.
     ///
     /// Errors: any I/O error, in which case the existing file is unchanged.
-    pub(in crate::cli) fn commit(&mut self) -> io::Result<()> {
+    pub(crate) fn commit(&mut self) -> io::Result<()> {
         let Destination::File { path, buffer, format } = self else { return self.flush() };
         // Check again: another file may have been saved at this path during the run.
         if !detect_content(path)?.is_replaceable_by(*format) {
@@ -122,7 +122,7 @@ impl Write for Destination {
 /// standard output, everything else goes to standard error from here on.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn open_recording_writers(
+pub(crate) fn open_recording_writers(
     args: &RunArgs,
     prepared: &PreparedPlan,
     seed: u64,
@@ -160,7 +160,7 @@ pub(in crate::cli) fn open_recording_writers(
 /// Opens the file of `--junit`. This comes before loading, so that invalid input is reported in it.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn open_junit(
+pub(crate) fn open_junit(
     name: &str,
     args: &RunArgs,
     screen: &mut CliScreen,
@@ -179,7 +179,7 @@ pub(in crate::cli) fn open_junit(
 /// Opens the file of `--junit`, which must be none of `inputs`.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn open_junit_file(
+pub(crate) fn open_junit_file(
     name: &str,
     inputs: &[String],
     screen: &mut CliScreen,
@@ -201,7 +201,7 @@ pub(in crate::cli) fn open_junit_file(
 }
 
 /// Errors: the exit code, after reporting that the `--junit` file is an input.
-pub(in crate::cli) fn check_junit_is_not_input<'a>(
+pub(crate) fn check_junit_is_not_input<'a>(
     name: &str,
     mut inputs: impl Iterator<Item = &'a String>,
     screen: &mut CliScreen,
@@ -216,10 +216,7 @@ pub(in crate::cli) fn check_junit_is_not_input<'a>(
 /// Opens the `--plot` file before the first seed runs, so that errors are reported early.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn open_plot(
-    name: &str,
-    screen: &mut CliScreen,
-) -> Result<Destination, CliExit> {
+pub(crate) fn open_plot(name: &str, screen: &mut CliScreen) -> Result<Destination, CliExit> {
     if !is_stdout(name) {
         let existing = detect_content(Path::new(name))
             .map_err(|error| write_error(name)(error).report(screen))?;
@@ -232,7 +229,7 @@ pub(in crate::cli) fn open_plot(
 }
 
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn write_plot(
+pub(crate) fn write_plot(
     (name, mut destination): (&str, Destination),
     svg: &str,
     screen: &mut CliScreen,
@@ -242,7 +239,7 @@ pub(in crate::cli) fn write_plot(
 }
 
 /// Whether the file was written by `--trace` or `--record`.
-pub(in crate::cli) fn is_recording(name: &str) -> bool {
+pub(crate) fn is_recording(name: &str) -> bool {
     matches!(detect_content(Path::new(name)), Ok(ExistingContent::Recording(_)))
 }
 

@@ -28,7 +28,7 @@ const MAX_LISTED_PODS: usize = 5;
 const MAX_LINES: usize = 12;
 
 /// Prints the scenario's title, cluster and notes before the run.
-pub(in crate::cli) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &mut CliScreen) {
+pub(crate) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &mut CliScreen) {
     let (lang, plan) = (screen.lang, &prepared.plan);
     let title = VerdictText::Scenario.fill(lang, &[("title", plan.title.as_str())]);
     screen.write_wrapped("", &title, Paint::Bold, 0);
@@ -56,7 +56,7 @@ pub(in crate::cli) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &
     screen.line("");
 }
 
-pub(in crate::cli) fn print_report(
+pub(crate) fn print_report(
     prepared: &PreparedPlan,
     run: &Run,
     report: &RunReport,

@@ -28,52 +28,52 @@ use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::output_files::Destination;
 use crate::cli::run_playback_loop::RunReader;
 
-pub(in crate::cli) const FORMAT_VERSION: u32 = 1;
+pub(crate) const FORMAT_VERSION: u32 = 1;
 
 /// The first line of a recording.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename = "Header")]
-pub(in crate::cli) struct RecordingHeader {
+pub(crate) struct RecordingHeader {
     /// Always `recording`.
     prova: String,
     /// The format version.
     v: u32,
     /// The version of Prova.
-    pub(in crate::cli) version: String,
+    pub(crate) version: String,
     /// The engine's fingerprint. Version 0.1.0 did not write one.
     #[serde(default)]
-    pub(in crate::cli) engine: Option<String>,
+    pub(crate) engine: Option<String>,
     /// The names that were loaded.
-    pub(in crate::cli) files: Vec<String>,
-    pub(in crate::cli) seed: u64,
+    pub(crate) files: Vec<String>,
+    pub(crate) seed: u64,
     /// `--nodes`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(in crate::cli) nodes: Option<u32>,
+    pub(crate) nodes: Option<u32>,
     /// `--until`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(in crate::cli) until: Option<String>,
+    pub(crate) until: Option<String>,
     /// `--set`.
     #[serde(default)]
-    pub(in crate::cli) set: Vec<String>,
+    pub(crate) set: Vec<String>,
     /// `--create-namespace`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(in crate::cli) create_namespace: bool,
+    pub(crate) create_namespace: bool,
     /// The directories whose manifests were all given.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(in crate::cli) folders: Vec<String>,
+    pub(crate) folders: Vec<String>,
     /// The `--catalog` files, whose contents are in `texts`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(in crate::cli) catalog: Vec<String>,
+    pub(crate) catalog: Vec<String>,
     /// Whether event lines follow.
     #[serde(default)]
-    pub(in crate::cli) events: bool,
+    pub(crate) events: bool,
     /// Every text that was read.
-    pub(in crate::cli) texts: OrderedMap<String, String>,
+    pub(crate) texts: OrderedMap<String, String>,
 }
 
 impl RecordingHeader {
     /// Builds the header for a run that is about to start.
-    pub(in crate::cli) fn new(prepared: &PreparedPlan, seed: u64, events: bool) -> Self {
+    pub(crate) fn new(prepared: &PreparedPlan, seed: u64, events: bool) -> Self {
         let BuildIdentity { version, engine } = BuildIdentity::current();
         RecordingHeader {
             prova: "recording".to_owned(),
@@ -94,7 +94,7 @@ impl RecordingHeader {
     }
 
     /// The command-line overrides of the recorded run.
-    pub(in crate::cli) fn overrides(&self) -> Overrides {
+    pub(crate) fn overrides(&self) -> Overrides {
         Overrides {
             seed: Some(self.seed),
             until: self.until.clone(),
@@ -107,11 +107,11 @@ impl RecordingHeader {
 }
 
 #[derive(Clone, Debug)]
-pub(in crate::cli) struct ParsedRecording {
-    pub(in crate::cli) header: RecordingHeader,
+pub(crate) struct ParsedRecording {
+    pub(crate) header: RecordingHeader,
     /// The unparsed event lines.
-    pub(in crate::cli) events: Vec<String>,
-    pub(in crate::cli) checkpoints: Vec<Checkpoint>,
+    pub(crate) events: Vec<String>,
+    pub(crate) checkpoints: Vec<Checkpoint>,
 }
 
 #[derive(Deserialize)]
@@ -124,7 +124,7 @@ impl ParsedRecording {
     /// Parses a recording.
     ///
     /// Errors: a message that explains why the text is not a recording.
-    pub(in crate::cli) fn parse(text: &str, lang: Lang) -> Result<Self, String> {
+    pub(crate) fn parse(text: &str, lang: Lang) -> Result<Self, String> {
         let mut lines = text.lines().zip(1u64..).filter(|(line, _)| !line.trim().is_empty());
         let first = lines.next().map(|(line, _)| line).unwrap_or_default();
         let header: RecordingHeader = match serde_json::from_str(first) {
@@ -171,7 +171,7 @@ fn header_error(line: &str, lang: Lang) -> String {
 }
 
 /// Writes a recording during a run.
-pub(in crate::cli) struct RecordingWriter {
+pub(crate) struct RecordingWriter {
     out: BufWriter<Destination>,
     events: bool,
     error: Option<std::io::Error>,
@@ -179,7 +179,7 @@ pub(in crate::cli) struct RecordingWriter {
 
 impl RecordingWriter {
     /// Writes the header.
-    pub(in crate::cli) fn new(out: Destination, header: &RecordingHeader) -> Self {
+    pub(crate) fn new(out: Destination, header: &RecordingHeader) -> Self {
         let mut writer =
             RecordingWriter { out: BufWriter::new(out), events: header.events, error: None };
         writer.write_line(&json!(header).to_string());
@@ -189,7 +189,7 @@ impl RecordingWriter {
     /// Flushes the recording and commits it to its destination.
     ///
     /// Errors: the first write error.
-    pub(in crate::cli) fn close(mut self) -> std::io::Result<()> {
+    pub(crate) fn close(mut self) -> std::io::Result<()> {
         self.error.map_or(Ok(()), Err)?;
         self.out.flush()?;
         self.out.get_mut().commit()

@@ -16,7 +16,7 @@ use crate::texts::verdict::VerdictText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::expectations;
-pub(in crate::cli) use crate::narration::failure_cause::{describe_cause, nearest_cause};
+pub(crate) use crate::narration::failure_cause::{describe_cause, nearest_cause};
 use crate::narration::{unfinished_drains, verdict as words};
 
 use crate::cli::prepared_run::PreparedPlan;
@@ -24,7 +24,7 @@ use crate::cli::prepared_run::PreparedPlan;
 /// The schema identifier of the JSON report.
 const SCHEMA: &str = "prova.report/1";
 
-pub(in crate::cli) fn exit_code(verdict: &crate::lab::Verdict) -> CliExit {
+pub(crate) fn exit_code(verdict: &crate::lab::Verdict) -> CliExit {
     if verdict.found_a_bug() {
         CliExit::Bug
     } else if verdict.status == VerdictStatus::Passed {
@@ -37,7 +37,7 @@ pub(in crate::cli) fn exit_code(verdict: &crate::lab::Verdict) -> CliExit {
 }
 
 /// The assumptions of a verdict as localized strings.
-pub(in crate::cli) fn assumptions(verdict: &crate::lab::Verdict, lang: Lang) -> Vec<String> {
+pub(crate) fn assumptions(verdict: &crate::lab::Verdict, lang: Lang) -> Vec<String> {
     verdict
         .assumptions
         .iter()
@@ -46,13 +46,13 @@ pub(in crate::cli) fn assumptions(verdict: &crate::lab::Verdict, lang: Lang) -> 
 }
 
 /// The total and ready counts of either the system pods or all other pods.
-pub(in crate::cli) fn pod_counts(observation: &Observation, system: bool) -> (usize, usize) {
+pub(crate) fn pod_counts(observation: &Observation, system: bool) -> (usize, usize) {
     let pods = observation.model.of::<Pod>().filter(|pod| is_system_pod(pod) == system);
     pods.fold((0, 0), |(total, ready), pod| (total + 1, ready + usize::from(pod.is_ready())))
 }
 
 /// The total time that etcd had no leader until `now`.
-pub(in crate::cli) fn leaderless_time(observation: &Observation, now: SimTime) -> Span {
+pub(crate) fn leaderless_time(observation: &Observation, now: SimTime) -> Span {
     observation.metrics.leaderless_until(now).map(|(_, span)| span).sum()
 }
 
@@ -72,12 +72,7 @@ fn broken_properties(run: &Run, lang: Lang) -> Vec<Value> {
 }
 
 /// The full report as JSON.
-pub(in crate::cli) fn to_json(
-    prepared: &PreparedPlan,
-    run: &Run,
-    report: &RunReport,
-    lang: Lang,
-) -> Value {
+pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, lang: Lang) -> Value {
     let plan = run.plan();
     let verdict = match exit_code(&report.verdict) {
         CliExit::Success => "passed",

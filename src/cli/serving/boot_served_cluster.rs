@@ -29,7 +29,7 @@ const BOOT_DEADLINE: SimTime = SimTime::from_secs(60);
 const END: SimTime = SimTime::from_secs(100 * 365 * 24 * 3600);
 
 /// The options that override the scenario, except `--until`.
-pub(in crate::cli) fn scenario_args(lang: Lang) -> impl Iterator<Item = Arg> {
+pub(crate) fn scenario_args(lang: Lang) -> impl Iterator<Item = Arg> {
     let overrides =
         shared_options::override_args(lang).into_iter().filter(|arg| arg.get_id() != "until");
     overrides.chain([shared_options::kustomize_arg(lang)])
@@ -38,7 +38,7 @@ pub(in crate::cli) fn scenario_args(lang: Lang) -> impl Iterator<Item = Arg> {
 /// Loads the files on the command line and returns a timeline at time zero.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn open(
+pub(crate) fn open(
     matches: &ArgMatches,
     screen: &mut CliScreen,
 ) -> Result<(PreparedPlan, Timeline), CliExit> {
@@ -64,7 +64,7 @@ pub(in crate::cli) fn open(
 }
 
 /// Runs until the cluster is usable, but stops before the scenario's later steps.
-pub(in crate::cli) fn boot(timeline: &mut Timeline) {
+pub(crate) fn boot(timeline: &mut Timeline) {
     let steps = timeline.run().plan().steps.iter().map(|step| step.at);
     let latest = steps.filter(|at| *at > START).fold(BOOT_DEADLINE, SimTime::min);
     let mut at = START;
@@ -89,7 +89,7 @@ fn is_ready(run: &Run) -> bool {
 }
 
 /// Reports an error and returns `exit`.
-pub(in crate::cli) fn fail(screen: &mut CliScreen, text: &str, exit: CliExit) -> CliExit {
+pub(crate) fn fail(screen: &mut CliScreen, text: &str, exit: CliExit) -> CliExit {
     screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     exit
 }

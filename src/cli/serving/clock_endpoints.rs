@@ -18,7 +18,7 @@ use super::save_as_scenario::SavedScenarioFile;
 use crate::cli::input_sources::InputSources;
 
 /// The base path of the clock endpoints.
-pub(in crate::cli) const CLOCK_PATH: &str = "/prova/v1/clock";
+pub(crate) const CLOCK_PATH: &str = "/prova/v1/clock";
 
 enum ClockRequest {
     Status,

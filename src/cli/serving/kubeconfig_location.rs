@@ -18,13 +18,13 @@ use crate::cli::output::file_error::write_error;
 use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::read_text_file;
 
-pub(in crate::cli) const DEFAULT_PATH: &str = ".prova/kubeconfig";
+pub(crate) const DEFAULT_PATH: &str = ".prova/kubeconfig";
 
 /// The absolute path at which the kubeconfig `name` may be written.
 ///
 /// Errors: the path is kubectl's default config, a file that Prova did not write, or in use by a running
 /// server.
-pub(in crate::cli) fn destination(name: &str, lang: Lang) -> Result<PathBuf, String> {
+pub(crate) fn destination(name: &str, lang: Lang) -> Result<PathBuf, String> {
     let refuse = |message: ServeCommandText| Err(message.fill(lang, &[("file", name)]));
     let absolute =
         std::path::absolute(name).map_err(|error| write_error(name)(error).text(lang))?;
@@ -60,17 +60,13 @@ fn is_server_running(kubeconfig: &Kubeconfig) -> bool {
 /// Writes a kubeconfig to its [`destination`].
 ///
 /// Errors: a message with the I/O error.
-pub(in crate::cli) fn write(
-    path: &Path,
-    kubeconfig: &Kubeconfig,
-    lang: Lang,
-) -> Result<(), String> {
+pub(crate) fn write(path: &Path, kubeconfig: &Kubeconfig, lang: Lang) -> Result<(), String> {
     let written = owner_only_file::replace(path, kubeconfig.to_yaml().as_bytes());
     written.map_err(|error| write_error(&path.to_string_lossy())(error).text(lang))
 }
 
 /// Reads the given kubeconfig, or else the first Prova one in `KUBECONFIG`, or else the default.
-pub(in crate::cli) fn find(explicit: Option<&str>) -> Option<Kubeconfig> {
+pub(crate) fn find(explicit: Option<&str>) -> Option<Kubeconfig> {
     if let Some(name) = explicit {
         return read(Path::new(name));
     }
@@ -90,7 +86,7 @@ fn read(path: &Path) -> Option<Kubeconfig> {
 }
 
 /// The lines that set `KUBECONFIG`, one for each shell that the user may be in.
-pub(in crate::cli) fn export_commands(path: &Path) -> Vec<String> {
+pub(crate) fn export_commands(path: &Path) -> Vec<String> {
     let [sh, powershell, cmd] = assignments(&path.to_string_lossy());
     if cfg!(windows) && env_var("SHELL").is_none() {
         vec![powershell, cmd]

@@ -21,7 +21,7 @@ use crate::cli::serving::real_time_pacing::time_after;
 const POLL_INTERVAL: Span = Span::millis(50);
 
 /// Runs a command until it exits or has waited for `limit`. `read` loads the files for `-f`.
-pub(in crate::cli) fn run_session(
+pub(crate) fn run_session(
     session: &mut KubectlSession,
     timeline: &mut Timeline,
     (limit, read): (Span, &dyn Fn(&str) -> KubectlFileResult),
@@ -57,7 +57,7 @@ pub(in crate::cli) fn run_session(
 }
 
 /// Reads the target of `-f`: standard input, a file, or the manifests in a directory.
-pub(in crate::cli) fn read_manifests(name: &str) -> KubectlFileResult {
+pub(crate) fn read_manifests(name: &str) -> KubectlFileResult {
     if name != "-" {
         return kubectl_files::read_manifest_files(name);
     }

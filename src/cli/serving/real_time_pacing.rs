@@ -20,7 +20,7 @@ const PAUSED_SLEEP: Duration = Duration::from_millis(200);
 
 /// How fast virtual time passes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum Speed {
+pub(crate) enum Speed {
     /// A multiple of real time, at least 1.
     Times(u32),
     /// As fast as possible.
@@ -50,16 +50,16 @@ impl fmt::Display for Speed {
 
 /// The pace of a served timeline.
 #[derive(Debug)]
-pub(in crate::cli) struct PacingClock {
-    pub(in crate::cli) is_paused: bool,
-    pub(in crate::cli) speed: Speed,
+pub(crate) struct PacingClock {
+    pub(crate) is_paused: bool,
+    pub(crate) speed: Speed,
     last_tick: Instant,
     /// The virtual time that is due but has not been simulated yet.
     backlog: Span,
 }
 
 impl PacingClock {
-    pub(in crate::cli) fn new(speed: Speed, is_paused: bool) -> PacingClock {
+    pub(crate) fn new(speed: Speed, is_paused: bool) -> PacingClock {
         PacingClock { is_paused, speed, last_tick: Instant::now(), backlog: Span::ZERO }
     }
 
@@ -75,7 +75,7 @@ impl PacingClock {
     }
 
     /// Simulates the time that is due since the last call, for at most one time slice.
-    pub(in crate::cli) fn tick(&mut self, timeline: &mut Timeline) {
+    pub(crate) fn tick(&mut self, timeline: &mut Timeline) {
         let elapsed = std::mem::replace(&mut self.last_tick, Instant::now()).elapsed();
         let span = |wall: Duration, factor: u32| {
             let nanos = u64::try_from(wall.min(MAX_CATCH_UP).as_nanos()).unwrap_or(0);
@@ -95,7 +95,7 @@ impl PacingClock {
 }
 
 /// The time `span` after the cursor, capped at the end of the timeline.
-pub(in crate::cli) fn time_after(timeline: &Timeline, span: Span) -> SimTime {
+pub(crate) fn time_after(timeline: &Timeline, span: Span) -> SimTime {
     let now = timeline.run().now();
     now + span.min(timeline.end().since(now))
 }

@@ -24,7 +24,7 @@ use crate::cli::prepared_run::PreparedPlan;
 
 /// The state, besides the timeline, that is needed to save a session.
 #[derive(Debug)]
-pub(in crate::cli) struct ServedSession {
+pub(crate) struct ServedSession {
     /// The scenario without the session's steps, or `None` if it cannot be expressed as text.
     scenario: Option<ScenarioSource>,
     /// The scenario's own end. A session ends no earlier, so that all of the scenario stays valid.
@@ -35,7 +35,7 @@ pub(in crate::cli) struct ServedSession {
 
 #[derive(Debug, Deserialize, Serialize)]
 #[serde(rename = "Saved")]
-pub(in crate::cli) struct SavedScenarioFile {
+pub(crate) struct SavedScenarioFile {
     file: String,
     /// The digest that `prova run` produces for the file.
     digest: String,
@@ -49,14 +49,14 @@ impl SavedScenarioFile {
     }
 
     /// The message that reports the saved file.
-    pub(in crate::cli) fn text(&self, lang: Lang) -> String {
+    pub(crate) fn text(&self, lang: Lang) -> String {
         let key = if self.valid { ServeCommandText::Saved } else { ServeCommandText::SavedInvalid };
         key.fill(lang, &[("file", &self.file), ("digest", &self.digest)])
     }
 }
 
 impl ServedSession {
-    pub(in crate::cli) fn new(prepared: &PreparedPlan) -> ServedSession {
+    pub(crate) fn new(prepared: &PreparedPlan) -> ServedSession {
         let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
         let scenario =
             scenario_source(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
@@ -80,19 +80,14 @@ impl ServedSession {
     }
 
     /// Whether the session has actions or branches beyond the scenario.
-    pub(in crate::cli) fn is_changed(&self, timeline: &Timeline) -> bool {
+    pub(crate) fn is_changed(&self, timeline: &Timeline) -> bool {
         !timeline.actions().is_empty() || !self.branches.is_empty()
     }
 
     /// Checks that a session can be saved under this name.
     ///
     /// Errors: a localized message.
-    pub(in crate::cli) fn check(
-        &self,
-        timeline: &Timeline,
-        file: &str,
-        lang: Lang,
-    ) -> Result<(), String> {
+    pub(crate) fn check(&self, timeline: &Timeline, file: &str, lang: Lang) -> Result<(), String> {
         if let Some(error) = check_extension(file, lang) {
             return Err(error);
         }
@@ -103,7 +98,7 @@ impl ServedSession {
     }
 
     /// An unused file name under `.prova`.
-    pub(in crate::cli) fn unused_name(&self) -> String {
+    pub(crate) fn unused_name(&self) -> String {
         let is_free =
             |name: &String| !self.files(name).any(|file| atomic_write::is_taken(Path::new(&file)));
         let mut names = (1..=u32::MAX).map(|number| format!(".prova/serve-{number}.ron"));
@@ -114,7 +109,7 @@ impl ServedSession {
     /// the owner can read the files.
     ///
     /// Errors: a localized message.
-    pub(in crate::cli) fn save(
+    pub(crate) fn save(
         &self,
         timeline: &Timeline,
         file: &str,
@@ -194,7 +189,7 @@ fn is_valid_scenario(file: &str, text: &str, lang: Lang) -> bool {
 
 /// A session that finds the scenario's manifests and refuses to save. Each branch of the dashboard
 /// has a scenario text of its own, so only the dashboard can save the right one.
-pub(in crate::cli) fn unsavable_session(name: &str, timeline: &Timeline) -> ServedSession {
+pub(crate) fn unsavable_session(name: &str, timeline: &Timeline) -> ServedSession {
     ServedSession::new(&PreparedPlan {
         plan: timeline.run().plan().clone(),
         names: vec![name.to_owned()],

@@ -7,7 +7,7 @@ use std::sync::atomic::AtomicBool;
 use signal_hook::consts::{SIGINT, SIGTERM};
 
 /// Returns a flag that is set on a shutdown signal. A second Ctrl-C exits immediately.
-pub(in crate::cli) fn catch_signals() -> Arc<AtomicBool> {
+pub(crate) fn catch_signals() -> Arc<AtomicBool> {
     let flag = Arc::new(AtomicBool::new(false));
     // Without a handler the signal still ends the program, only without saving.
     let _ = signal_hook::flag::register_conditional_shutdown(SIGINT, 130, flag.clone());

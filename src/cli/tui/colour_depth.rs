@@ -4,7 +4,7 @@ use crate::cli::output::console::{CliScreen, Colour, no_colour};
 use crate::cli::windows_support::has_colour_console;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::cli) enum ColourDepth {
+pub(crate) enum ColourDepth {
     /// Color is unsupported or disabled.
     None,
     /// 16 colors.
@@ -16,7 +16,7 @@ pub(in crate::cli) enum ColourDepth {
 }
 
 /// The color depth to use, given `--color` and the environment.
-pub(in crate::cli) fn colour_depth(screen: &CliScreen) -> ColourDepth {
+pub(crate) fn colour_depth(screen: &CliScreen) -> ColourDepth {
     match screen.options.colour {
         Colour::Always => ColourDepth::TrueColour,
         Colour::Never => ColourDepth::None,

@@ -14,7 +14,7 @@ use crossterm::event::{Event, KeyEventKind, MouseButton, MouseEvent, MouseEventK
 use ratatui::Terminal;
 use ratatui_crossterm::CrosstermBackend;
 
-use crate::dashboard::app::{App, DisplayOptions as Looks, LoadedScenario};
+use crate::dashboard::app::{App, DisplayOptions, LoadedScenario};
 use crate::dashboard::cells::{Hit, draw};
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::hosting::click;
@@ -45,19 +45,19 @@ use crate::cli::tui::plain_text_mode;
 use crate::cli::tui::terminal_setup::{TerminalGuard, convert_key};
 
 /// The arguments of `dashboard`, which `frame` and `learn` share.
-pub(in crate::cli) struct DashboardArgs {
+pub(crate) struct DashboardArgs {
     /// If empty, the guided path opens.
-    pub(in crate::cli) files: Vec<String>,
-    pub(in crate::cli) overrides: Overrides,
+    pub(crate) files: Vec<String>,
+    pub(crate) overrides: Overrides,
     /// The start time, unparsed.
-    pub(in crate::cli) at: Option<String>,
-    pub(in crate::cli) theme: Option<String>,
-    pub(in crate::cli) ascii: bool,
-    pub(in crate::cli) mouse: bool,
+    pub(crate) at: Option<String>,
+    pub(crate) theme: Option<String>,
+    pub(crate) ascii: bool,
+    pub(crate) mouse: bool,
     /// The chapter to show beside the run.
-    pub(in crate::cli) lesson: Option<String>,
+    pub(crate) lesson: Option<String>,
     /// The size in columns and rows, for use without a terminal.
-    pub(in crate::cli) size: Option<(u16, u16)>,
+    pub(crate) size: Option<(u16, u16)>,
 }
 
 /// The minimum time between two frames.
@@ -72,7 +72,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_millis(500);
 const SERVER_POLL_INTERVAL: Duration = Duration::from_millis(4);
 
 /// Opens the dashboard.
-pub(in crate::cli) fn dashboard(args: &DashboardArgs, screen: &mut CliScreen) -> CliExit {
+pub(crate) fn dashboard(args: &DashboardArgs, screen: &mut CliScreen) -> CliExit {
     use_remembered_language(screen);
     let mut app = match create_app(args, screen) {
         Ok(app) => app,
@@ -92,7 +92,7 @@ fn use_remembered_language(screen: &mut CliScreen) {
 }
 
 /// Opens the dashboard at an exercise.
-pub(in crate::cli) fn learn(
+pub(crate) fn learn(
     id: &str,
     warning: Option<String>,
     args: &DashboardArgs,
@@ -150,10 +150,7 @@ fn run_app(mut app: App, mouse: bool, screen: &mut CliScreen) -> CliExit {
 /// Creates the dashboard and opens the requested scenario or lesson.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn create_app(
-    args: &DashboardArgs,
-    screen: &mut CliScreen,
-) -> Result<App, CliExit> {
+pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result<App, CliExit> {
     let theme = match args.theme.as_deref() {
         Some(name) => Theme::named(name).ok_or_else(|| {
             let names: Vec<&str> = THEMES.iter().map(|theme| theme.id).collect();
@@ -170,8 +167,14 @@ pub(in crate::cli) fn create_app(
         ColourDepth::Basic | ColourDepth::Palette | ColourDepth::TrueColour => theme,
     };
     let size = args.size.unwrap_or((80, 24));
-    let options =
-        Looks { lang: screen.lang, ascii: args.ascii, still: false, projector: None, theme, size };
+    let options = DisplayOptions {
+        lang: screen.lang,
+        ascii: args.ascii,
+        still: false,
+        projector: None,
+        theme,
+        size,
+    };
     let lesson = args.lesson.as_deref().map(|name| resolve_chapter(name, screen)).transpose()?;
     let (progress, warning) = learner_workspace::progress_or_warning(screen)?;
     let mut app = App::new(options, progress);

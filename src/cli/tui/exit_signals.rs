@@ -13,17 +13,17 @@ use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGXFSZ};
 
 /// Makes a write beyond the file size limit an error that can be cleaned up and reported; by
 /// default the signal kills the process.
-pub(in crate::cli) fn ignore_sigxfsz() {
+pub(crate) fn ignore_sigxfsz() {
     #[cfg(unix)]
     let _ = signal_hook::flag::register(SIGXFSZ, Arc::default());
 }
 
 /// The number of the received exit signal, or zero.
 #[derive(Clone, Debug, Default)]
-pub(in crate::cli) struct ExitSignal(Arc<AtomicUsize>);
+pub(crate) struct ExitSignal(Arc<AtomicUsize>);
 
 impl ExitSignal {
-    pub(in crate::cli) fn is_received(&self) -> bool {
+    pub(crate) fn is_received(&self) -> bool {
         self.0.load(Ordering::SeqCst) != 0
     }
 }
@@ -31,7 +31,7 @@ impl ExitSignal {
 #[cfg(unix)]
 impl ExitSignal {
     /// Catches SIGTERM, SIGINT, SIGQUIT and SIGHUP.
-    pub(in crate::cli) fn catch() -> ExitSignal {
+    pub(crate) fn catch() -> ExitSignal {
         let state = ExitSignal::default();
         for signal in [SIGTERM, SIGINT, SIGQUIT, SIGHUP] {
             let number = usize::try_from(signal).unwrap_or_default();
@@ -44,14 +44,14 @@ impl ExitSignal {
     }
 
     /// Discards a SIGINT or SIGQUIT that was meant for the editor.
-    pub(in crate::cli) fn forget_keyboard(&self) {
+    pub(crate) fn forget_keyboard(&self) {
         if matches!(self.signal(), SIGINT | SIGQUIT) {
             self.0.store(0, Ordering::SeqCst);
         }
     }
 
     /// Re-raises the received signal so that the shell sees it. SIGTERM is treated as a normal quit instead.
-    pub(in crate::cli) fn pass_on(&self) {
+    pub(crate) fn pass_on(&self) {
         if self.is_received() && self.signal() != SIGTERM {
             let _ = signal_hook::low_level::emulate_default_handler(self.signal());
         }
@@ -83,13 +83,13 @@ impl ExitSignal {
 #[cfg(not(unix))]
 impl ExitSignal {
     /// There are no signals to catch.
-    pub(in crate::cli) fn catch() -> ExitSignal {
+    pub(crate) fn catch() -> ExitSignal {
         ExitSignal::default()
     }
 
     /// Does nothing on this platform.
-    pub(in crate::cli) fn forget_keyboard(&self) {}
+    pub(crate) fn forget_keyboard(&self) {}
 
     /// Does nothing on this platform.
-    pub(in crate::cli) fn pass_on(&self) {}
+    pub(crate) fn pass_on(&self) {}
 }

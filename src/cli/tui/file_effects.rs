@@ -29,7 +29,7 @@ use crate::cli::tui::session_files::{self, SESSION_FILE, SessionAutosave};
 
 /// The event loop's next action.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum HostAction {
+pub(crate) enum HostAction {
     Continue,
     Quit,
     /// Open this file in an editor.
@@ -50,12 +50,12 @@ enum WriteTarget {
 
 /// The files and the server of one dashboard.
 #[derive(Debug)]
-pub(in crate::cli) struct TerminalHost {
+pub(crate) struct TerminalHost {
     /// Watches the learner's files.
-    pub(in crate::cli) watch: ExerciseWatcher,
-    pub(in crate::cli) session: SessionAutosave,
+    pub(crate) watch: ExerciseWatcher,
+    pub(crate) session: SessionAutosave,
     /// The server of `:serve`.
-    pub(in crate::cli) server: DashboardServer,
+    pub(crate) server: DashboardServer,
     /// The writes that failed and did not succeed later.
     failed: BTreeMap<WriteTarget, FileAccessError>,
     /// [`App::done`] when the session was saved by name.
@@ -65,7 +65,7 @@ pub(in crate::cli) struct TerminalHost {
 }
 
 impl TerminalHost {
-    pub(in crate::cli) fn new() -> TerminalHost {
+    pub(crate) fn new() -> TerminalHost {
         let (session, failed) = (SessionAutosave::default(), BTreeMap::new());
         TerminalHost {
             watch: ExerciseWatcher::new(),
@@ -78,7 +78,7 @@ impl TerminalHost {
     }
 
     /// Executes the dashboard's pending effects and returns the event loop's next action.
-    pub(in crate::cli) fn execute_effects(&mut self, app: &mut App) -> HostAction {
+    pub(crate) fn execute_effects(&mut self, app: &mut App) -> HostAction {
         let mut next = HostAction::Continue;
         self.save_course_state(app);
         for effect in app.effects() {
@@ -135,12 +135,7 @@ impl TerminalHost {
     }
 
     /// Saves the session on exit, prints its path if `announce`, and reports failed writes.
-    pub(in crate::cli) fn close(
-        mut self,
-        app: &App,
-        announce: bool,
-        screen: &mut CliScreen,
-    ) -> CliExit {
+    pub(crate) fn close(mut self, app: &App, announce: bool, screen: &mut CliScreen) -> CliExit {
         let lang = screen.lang;
         let mut exit = CliExit::Success;
         match self.session.close(app) {

@@ -27,11 +27,7 @@ fn first_installed(names: &[&str]) -> Option<String> {
 /// Opens the file in the learner's editor. Failures are shown in the dashboard.
 ///
 /// Errors: the terminal cannot be released or restored.
-pub(in crate::cli) fn edit(
-    app: &mut App,
-    file: &str,
-    terminal: &TerminalGuard,
-) -> std::io::Result<()> {
+pub(crate) fn edit(app: &mut App, file: &str, terminal: &TerminalGuard) -> std::io::Result<()> {
     let lang = app.look().lang;
     let env_var = |name: &str| std::env::var_os(name)?.into_string().ok();
     let mut editors = ["VISUAL", "EDITOR"].into_iter().filter_map(env_var);

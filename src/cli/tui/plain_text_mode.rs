@@ -28,7 +28,7 @@ use crate::cli::tui::file_effects::{HostAction, TerminalHost};
 const TICK_DURATION: Span = Span::millis(1_000);
 
 /// Prints the screen and reads commands until the input ends.
-pub(in crate::cli) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
+pub(crate) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
     app.resize(80, 24);
     print_screen(app, screen);
     screen.write_wrapped("", &app.words().text(CliMessage::PlainHow), Paint::Plain, 2);

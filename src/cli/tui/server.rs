@@ -15,19 +15,19 @@ const MAX_KUBECONFIGS: u32 = 9;
 
 /// The dashboard's server, if one runs.
 #[derive(Debug, Default)]
-pub(in crate::cli) struct DashboardServer {
+pub(crate) struct DashboardServer {
     server: Option<TimelineServer>,
     /// Whether the last poll changed something, so that more work is likely.
     is_busy: bool,
 }
 
 impl DashboardServer {
-    pub(in crate::cli) fn is_busy(&self) -> bool {
+    pub(crate) fn is_busy(&self) -> bool {
         self.is_busy
     }
 
     /// Listens on a free port and writes the kubeconfig; a failure is shown.
-    pub(in crate::cli) fn start(&mut self, app: &mut App) {
+    pub(crate) fn start(&mut self, app: &mut App) {
         match listen(app) {
             Ok(server) => self.server = server,
             Err(error) => app.tell(Role::Bad, error),
@@ -35,20 +35,20 @@ impl DashboardServer {
     }
 
     /// Closes the port and every connection.
-    pub(in crate::cli) fn stop(&mut self, app: &mut App) {
+    pub(crate) fn stop(&mut self, app: &mut App) {
         *self = DashboardServer::default();
         app.on_server_stopped();
     }
 
     /// Blocks until a request arrives or the clock must advance.
-    pub(in crate::cli) fn wait(&mut self) {
+    pub(crate) fn wait(&mut self) {
         if let Some(server) = &mut self.server {
             server.wait();
         }
     }
 
     /// Handles client requests without blocking. Returns whether the screen changed.
-    pub(in crate::cli) fn poll(&mut self, app: &mut App) -> bool {
+    pub(crate) fn poll(&mut self, app: &mut App) -> bool {
         let Some(server) = &mut self.server else { return false };
         if app.timeline().is_none() {
             self.stop(app);

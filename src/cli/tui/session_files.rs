@@ -12,11 +12,11 @@ use crate::cli::output::file_error::{FileAccessError, write_error};
 use crate::cli::output::{atomic_write, owner_only_file};
 
 /// The file of the most recently changed session.
-pub(in crate::cli) const SESSION_FILE: &str = ".prova/oturum.ron";
+pub(crate) const SESSION_FILE: &str = ".prova/oturum.ron";
 
 /// The autosave state of one dashboard's session.
 #[derive(Debug, Default)]
-pub(in crate::cli) struct SessionAutosave {
+pub(crate) struct SessionAutosave {
     /// [`App::done`] at the last attempt to write.
     saved_version: Option<[usize; 3]>,
     /// The text that the next write supersedes.
@@ -24,13 +24,13 @@ pub(in crate::cli) struct SessionAutosave {
     /// The files that other sessions were moved to.
     moved: Vec<String>,
     /// The file used instead, and the reason, if [`SESSION_FILE`] has a newer format version.
-    pub(in crate::cli) fallback: Option<(String, FileAccessError)>,
+    pub(crate) fallback: Option<(String, FileAccessError)>,
 }
 
 impl SessionAutosave {
     /// Writes the session if it has changed, so that neither a closed window nor a crash loses it.
     /// A failure is reported by [`save_on_exit`](SessionAutosave::close), which tries again.
-    pub(in crate::cli) fn save_if_changed(&mut self, app: &App) {
+    pub(crate) fn save_if_changed(&mut self, app: &App) {
         let Some(version) = app.done().filter(|version| Some(*version) != self.saved_version)
         else {
             return;
@@ -47,14 +47,14 @@ impl SessionAutosave {
     /// Saves this session as the most recent one. Returns `false` if there is nothing to save.
     ///
     /// Errors: the file cannot be written.
-    pub(in crate::cli) fn close(&mut self, app: &App) -> Result<bool, FileAccessError> {
+    pub(crate) fn close(&mut self, app: &App) -> Result<bool, FileAccessError> {
         self.save_if_changed(app);
         let Some(text) = app.session(SESSION_FILE) else { return Ok(false) };
         self.write(text).map(|()| true).map_err(write_error(SESSION_FILE))
     }
 
     /// The files of the sessions that this one displaced.
-    pub(in crate::cli) fn moved(&self) -> impl Iterator<Item = &String> {
+    pub(crate) fn moved(&self) -> impl Iterator<Item = &String> {
         self.moved.iter().filter(|name| Path::new(name).exists())
     }
 
@@ -115,7 +115,7 @@ fn replace(path: &Path, session: &[u8]) -> io::Result<()> {
 /// Creates a session file at any path.
 ///
 /// Errors: `AlreadyExists` if the path exists, or any other I/O error.
-pub(in crate::cli) fn create(path: &Path, session: &[u8]) -> io::Result<()> {
+pub(crate) fn create(path: &Path, session: &[u8]) -> io::Result<()> {
     let write = if has_requests(session) { owner_only_file::create } else { atomic_write::create };
     write(path, session)
 }
@@ -129,7 +129,7 @@ fn archive_number(file_name: &str) -> Option<u64> {
 }
 
 /// The earlier sessions by number and name, the oldest first.
-pub(in crate::cli) fn archived_sessions() -> Vec<(u64, String)> {
+pub(crate) fn archived_sessions() -> Vec<(u64, String)> {
     let entries = std::fs::read_dir(".prova").into_iter().flatten().flatten();
     let numbers = entries.filter_map(|entry| archive_number(entry.file_name().to_str()?));
     let mut sessions: Vec<(u64, String)> =
@@ -139,7 +139,7 @@ pub(in crate::cli) fn archived_sessions() -> Vec<(u64, String)> {
 }
 
 /// The saved session file that `name` refers to, if any.
-pub(in crate::cli) fn find_session(name: &str) -> Option<String> {
+pub(crate) fn find_session(name: &str) -> Option<String> {
     let mut files =
         archived_sessions().into_iter().map(|(_, name)| name).chain([SESSION_FILE.to_owned()]);
     files.find(|file| Path::new(name.trim_start_matches("./")) == Path::new(file))

@@ -22,7 +22,7 @@ static IS_ACTIVE: AtomicBool = AtomicBool::new(false);
 
 /// Restores the terminal when dropped.
 #[derive(Debug)]
-pub(in crate::cli) struct TerminalGuard {
+pub(crate) struct TerminalGuard {
     mouse: bool,
 }
 
@@ -30,7 +30,7 @@ impl TerminalGuard {
     /// Sets up the terminal for the dashboard.
     ///
     /// Errors: there is no terminal, or terminal I/O failed.
-    pub(in crate::cli) fn acquire(mouse: bool) -> std::io::Result<TerminalGuard> {
+    pub(crate) fn acquire(mouse: bool) -> std::io::Result<TerminalGuard> {
         let guard = TerminalGuard { mouse };
         guard.enter()?;
         Ok(guard)
@@ -53,7 +53,7 @@ impl TerminalGuard {
     ///
     /// Errors: terminal I/O failed.
     #[cfg(unix)]
-    pub(in crate::cli) fn suspend(&self) -> std::io::Result<()> {
+    pub(crate) fn suspend(&self) -> std::io::Result<()> {
         restore_terminal();
         signal_hook::low_level::emulate_default_handler(signal_hook::consts::SIGTSTP)?;
         self.enter()
@@ -62,7 +62,7 @@ impl TerminalGuard {
     /// Releases the terminal to another program for the duration of `run`.
     ///
     /// Errors: terminal I/O failed.
-    pub(in crate::cli) fn with_released<T>(&self, run: impl FnOnce() -> T) -> std::io::Result<T> {
+    pub(crate) fn with_released<T>(&self, run: impl FnOnce() -> T) -> std::io::Result<T> {
         restore_terminal();
         let result = run();
         self.enter()?;
@@ -71,7 +71,7 @@ impl TerminalGuard {
 
     /// Does nothing: this platform has no job control.
     #[cfg(not(unix))]
-    pub(in crate::cli) fn suspend(&self) -> std::io::Result<()> {
+    pub(crate) fn suspend(&self) -> std::io::Result<()> {
         Ok(())
     }
 }
@@ -84,12 +84,12 @@ impl Drop for TerminalGuard {
 
 /// Whether the dashboard, rather than the shell or an editor, controls the terminal.
 #[cfg(unix)]
-pub(in crate::cli) fn is_active() -> bool {
+pub(crate) fn is_active() -> bool {
     IS_ACTIVE.load(Ordering::SeqCst)
 }
 
 /// Restores the terminal if it is set up, ignoring errors.
-pub(in crate::cli) fn restore_terminal() {
+pub(crate) fn restore_terminal() {
     if !IS_ACTIVE.swap(false, Ordering::SeqCst) {
         return;
     }
@@ -103,7 +103,7 @@ pub(in crate::cli) fn restore_terminal() {
 }
 
 /// Converts a crossterm key event. Returns `None` for unsupported keys.
-pub(in crate::cli) fn convert_key(event: KeyEvent) -> Option<KeyPress> {
+pub(crate) fn convert_key(event: KeyEvent) -> Option<KeyPress> {
     let key = match event.code {
         KeyCode::Char(ch) => Key::Letter(ch),
         KeyCode::Enter => Key::Enter,

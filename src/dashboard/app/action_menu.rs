@@ -1,7 +1,7 @@
 //! The action menu of the selected item, to which each step contributes its own entries.
 
 use crate::api::{Deployment, Kind, Node, ObjectKey, Pod, Resource as _};
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::dashboard::page_model::{Role, Target, Text};
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::Slot;
@@ -101,7 +101,7 @@ fn node_selection(session: &OpenScenario, key: &ObjectKey) -> Option<SelectedTar
     let observation = session.observation();
     let machine = observation.directory.machine(&key.name)?;
     let is_runtime =
-        |slot: &&Slot| matches!(observation.directory.role(**slot), Some(Seat::Runtime(_)));
+        |slot: &&Slot| matches!(observation.directory.role(**slot), Some(ActorRole::Runtime(_)));
     let runtime = machine.slots.iter().find(is_runtime)?;
     let stored = observation.model.get(Kind::Node, key).and_then(Node::of);
     Some(SelectedTarget::Node {
@@ -134,23 +134,23 @@ fn process_selection(session: &OpenScenario, slot: Slot) -> Option<SelectedTarge
     let on_host = |component: &str| host.as_ref().map(|host| format!("{component}(\"{host}\")"));
     let state = session.timeline().run().sim().state(slot);
     let target = match directory.role(slot)? {
-        Seat::Etcd(_) => {
+        ActorRole::Etcd(_) => {
             let of = session.timeline().run().plan().cluster.etcd;
             return Some(SelectedTarget::Member { number, of, state });
         }
-        Seat::ApiServer(_) => format!("apiserver({number})"),
-        Seat::Scheduler(_) => format!("scheduler({number})"),
-        Seat::Controllers(_) => format!("controller_manager({number})"),
-        Seat::Kubelet(_) => on_host("kubelet")?,
-        Seat::Runtime(_) => on_host("runtime")?,
-        Seat::Proxy(_) => on_host("proxy")?,
-        Seat::Kubectl
-        | Seat::Balancer
-        | Seat::Metrics
-        | Seat::Traffic(_)
-        | Seat::Autoscaler
-        | Seat::Authorizer
-        | Seat::Cloud => return None,
+        ActorRole::ApiServer(_) => format!("apiserver({number})"),
+        ActorRole::Scheduler(_) => format!("scheduler({number})"),
+        ActorRole::Controllers(_) => format!("controller_manager({number})"),
+        ActorRole::Kubelet(_) => on_host("kubelet")?,
+        ActorRole::Runtime(_) => on_host("runtime")?,
+        ActorRole::Proxy(_) => on_host("proxy")?,
+        ActorRole::Kubectl
+        | ActorRole::Balancer
+        | ActorRole::Metrics
+        | ActorRole::Traffic(_)
+        | ActorRole::Autoscaler
+        | ActorRole::Authorizer
+        | ActorRole::Cloud => return None,
     };
     Some(SelectedTarget::Process { target, state })
 }

@@ -1,7 +1,7 @@
 //! Plays back a Raft election: opens the Raft diagram, slows time so that votes are visible in flight, and
 //! pauses briefly on the new leader.
 
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
 use crate::lab::SeekTarget;
 use crate::observe::{FactId, FactKind};
@@ -68,7 +68,7 @@ impl OpenScenario {
         let (sim, directory) = (self.timeline().run().sim(), &self.observation().directory);
         let members = directory.counts().etcd_members;
         let reachable =
-            (0..members).map(|number| directory.slot(Seat::Etcd(number))).filter(|slot| {
+            (0..members).map(|number| directory.slot(ActorRole::Etcd(number))).filter(|slot| {
                 let is_running = sim.state(*slot) == ActorState::Running;
                 is_running && (*slot == candidate || !sim.links().severs(candidate, *slot))
             });

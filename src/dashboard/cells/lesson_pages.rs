@@ -33,7 +33,7 @@ fn card_rows(rows: u16) -> (u16, bool) {
 }
 
 /// Always returns at least one page.
-pub(in crate::dashboard) fn paginate(
+pub(crate) fn paginate(
     paragraphs: &[Paragraph],
     placement: CardPlacement,
     (columns, rows): (u16, u16),

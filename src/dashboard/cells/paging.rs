@@ -24,13 +24,13 @@ fn estimate_layout(page: &Page, size: (u16, u16)) -> (Vec<StyledLine>, usize) {
 }
 
 /// Whether the page may be taller than the screen.
-pub(in crate::dashboard) fn overflows(page: &Page, size: (u16, u16)) -> bool {
+pub(crate) fn overflows(page: &Page, size: (u16, u16)) -> bool {
     let (content, rows) = estimate_layout(page, size);
     content.len() > rows
 }
 
 /// Returns the selectable line about two thirds of a screen below or above `from`.
-pub(in crate::dashboard) fn selection_after_paging(
+pub(crate) fn selection_after_paging(
     page: &Page,
     size: (u16, u16),
     from: &LineSelection,

@@ -10,7 +10,7 @@ use crate::api::Pod;
 use crate::api::Resource as _;
 use crate::api::Str;
 use crate::api::well_known_constants;
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::cluster::ClusterMachine as Host;
 use crate::dashboard::page_model::{
     Block, Cell, MachineBox, MachineGroup, MachineMap, Page, Role, Target, Text,
@@ -245,8 +245,10 @@ fn node_notes(cx: &ViewContext<'_>, node: &Node, host: &Host) -> Vec<Text> {
 fn fault_notes(cx: &ViewContext<'_>, host: &Host) -> Vec<Text> {
     let sim = cx.run.sim();
     let directory = &cx.seen.directory;
-    let machine =
-        host.slots.iter().find(|slot| matches!(directory.role(**slot), Some(Seat::Runtime(_))));
+    let machine = host
+        .slots
+        .iter()
+        .find(|slot| matches!(directory.role(**slot), Some(ActorRole::Runtime(_))));
     let bad = |text: String| Text::state(Role::Bad, text, cx.ascii);
     match machine.map(|slot| sim.state(*slot)) {
         Some(ActorState::Crashed) => {
@@ -257,10 +259,9 @@ fn fault_notes(cx: &ViewContext<'_>, host: &Host) -> Vec<Text> {
         }
         Some(ActorState::Running) | None => {}
     }
-    let processes = host
-        .slots
-        .iter()
-        .filter(|slot| matches!(directory.role(**slot), Some(Seat::Kubelet(_) | Seat::Proxy(_))));
+    let processes = host.slots.iter().filter(|slot| {
+        matches!(directory.role(**slot), Some(ActorRole::Kubelet(_) | ActorRole::Proxy(_)))
+    });
     let notes = processes.filter_map(|slot| {
         let key = match sim.state(*slot) {
             ActorState::Running => return None,

@@ -4,7 +4,7 @@
 //! reconciles the difference.
 
 use crate::api::Str;
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::cluster::ElectionGroup;
 use crate::controllers::QueueStatus;
 use crate::dashboard::flow_diagram_model::Diagram;
@@ -34,7 +34,7 @@ const MAX_KEYS: usize = 50;
 fn active_manager(cx: &ViewContext<'_>) -> Option<(Str, u32)> {
     let world = cx.run.sim().world();
     let slot = world.leader(ElectionGroup::Controllers, |slot| is_alive(cx, slot))?;
-    let Some(Seat::Controllers(number)) = cx.seen.directory.role(slot) else { return None };
+    let Some(ActorRole::Controllers(number)) = cx.seen.directory.role(slot) else { return None };
     Some((cx.seen.directory.name(slot), number))
 }
 

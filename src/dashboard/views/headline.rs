@@ -31,7 +31,7 @@ pub(super) fn new(summary: impl Into<String>, more: impl Into<String>) -> Headli
 
 impl View {
     /// The headline for a page that this view built.
-    pub(in crate::dashboard) fn headline(&self, cx: &ViewContext<'_>, page: &Page) -> Headline {
+    pub(crate) fn headline(&self, cx: &ViewContext<'_>, page: &Page) -> Headline {
         if let Some(summary) = self.empty_reason(cx) {
             return new(summary, "");
         }
@@ -88,7 +88,7 @@ fn violated_guarantee_text(cx: &ViewContext<'_>) -> Option<String> {
 }
 
 /// Takes the headline from the page's picture, diagram, title or first paragraph.
-pub(in crate::dashboard) fn for_page(page: &Page) -> Headline {
+pub(crate) fn for_page(page: &Page) -> Headline {
     let title = text_without_icon(&page.title);
     match page.blocks.first() {
         Some(Block::Picture(picture)) => picture.head().clone(),
@@ -101,7 +101,7 @@ pub(in crate::dashboard) fn for_page(page: &Page) -> Headline {
 }
 
 /// Names the root cause and the effect of a causal chain.
-pub(in crate::dashboard) fn for_causes(cx: &ViewContext<'_>, page: &Page) -> Headline {
+pub(crate) fn for_causes(cx: &ViewContext<'_>, page: &Page) -> Headline {
     let lang = cx.lang;
     match page.blocks.first() {
         Some(Block::Chain(links)) => match links.as_slice() {

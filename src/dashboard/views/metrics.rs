@@ -3,7 +3,7 @@
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Object, WorkloadProgress};
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::cluster::ElectionGroup;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::picture::Picture;
@@ -255,7 +255,7 @@ fn format_leaderless_time(cx: &ViewContext<'_>) -> Text {
     }
 }
 
-fn leader_role(cx: &ViewContext<'_>, group: ElectionGroup) -> Option<Seat> {
+fn leader_role(cx: &ViewContext<'_>, group: ElectionGroup) -> Option<ActorRole> {
     let world = cx.run.sim().world();
     let slot = world.leader(group, |slot| is_alive(cx, slot))?;
     cx.seen.directory.role(slot)
@@ -263,7 +263,7 @@ fn leader_role(cx: &ViewContext<'_>, group: ElectionGroup) -> Option<Seat> {
 
 fn format_scheduler_queue(cx: &ViewContext<'_>) -> Text {
     let none = || Text::new(Role::Faint, W::None.text(cx.lang));
-    let Some(Seat::Scheduler(number)) = leader_role(cx, ElectionGroup::Scheduler) else {
+    let Some(ActorRole::Scheduler(number)) = leader_role(cx, ElectionGroup::Scheduler) else {
         return none();
     };
     let sizes = cx.run.sim().world().scheduler_queue(number);
@@ -280,7 +280,7 @@ fn format_scheduler_queue(cx: &ViewContext<'_>) -> Text {
 /// Lists the controllers with queued or active work.
 fn format_controller_queues(cx: &ViewContext<'_>) -> Text {
     let none = || Text::new(Role::Faint, W::None.text(cx.lang));
-    let Some(Seat::Controllers(number)) = leader_role(cx, ElectionGroup::Controllers) else {
+    let Some(ActorRole::Controllers(number)) = leader_role(cx, ElectionGroup::Controllers) else {
         return none();
     };
     let loads = cx.run.sim().world().controller_loads(number);

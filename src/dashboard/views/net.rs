@@ -9,7 +9,7 @@ use crate::api::Str;
 use crate::api::gateway::HTTP_ROUTE;
 use crate::api::service::Endpoint;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, OrderedSet};
@@ -456,7 +456,7 @@ fn rules_row(cx: &ViewContext<'_>, node: &Str, rules: &ProxyRuleState) -> PageRo
     };
     let proxy = cx.seen.directory.machine(node).and_then(|machine| {
         let is_proxy = |slot: &&crate::kernel::Slot| {
-            matches!(cx.seen.directory.role(**slot), Some(Seat::Proxy(_)))
+            matches!(cx.seen.directory.role(**slot), Some(ActorRole::Proxy(_)))
         };
         machine.slots.iter().find(is_proxy).copied()
     });

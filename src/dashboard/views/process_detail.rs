@@ -1,6 +1,6 @@
 //! Shows a simulated process as a cell of the map and as a detail page.
 
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::cluster::ElectionGroup;
 use crate::dashboard::page_model::{Block, Cell, ChainLink, Page, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
@@ -16,19 +16,22 @@ use super::shared_helpers::{fact_summary, is_alive, process_name};
 /// The maximum number of recent facts on a process page.
 const FACTS_MAX: usize = 30;
 
-pub(super) const fn is_control_plane(seat: Seat) -> bool {
+pub(super) const fn is_control_plane(seat: ActorRole) -> bool {
     match seat {
-        Seat::ApiServer(_) | Seat::Etcd(_) | Seat::Scheduler(_) | Seat::Controllers(_) => true,
-        Seat::Kubectl
-        | Seat::Balancer
-        | Seat::Metrics
-        | Seat::Kubelet(_)
-        | Seat::Runtime(_)
-        | Seat::Proxy(_)
-        | Seat::Traffic(_)
-        | Seat::Autoscaler
-        | Seat::Authorizer
-        | Seat::Cloud => false,
+        ActorRole::ApiServer(_)
+        | ActorRole::Etcd(_)
+        | ActorRole::Scheduler(_)
+        | ActorRole::Controllers(_) => true,
+        ActorRole::Kubectl
+        | ActorRole::Balancer
+        | ActorRole::Metrics
+        | ActorRole::Kubelet(_)
+        | ActorRole::Runtime(_)
+        | ActorRole::Proxy(_)
+        | ActorRole::Traffic(_)
+        | ActorRole::Autoscaler
+        | ActorRole::Authorizer
+        | ActorRole::Cloud => false,
     }
 }
 
@@ -50,28 +53,28 @@ pub(super) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String)
     let is_leader =
         |group: ElectionGroup| world.leader(group, |slot| is_alive(cx, slot)) == Some(slot);
     match cx.seen.directory.role(slot) {
-        Some(Seat::Etcd(number)) => etcd_status(cx, number),
-        Some(Seat::Scheduler(_)) if is_leader(ElectionGroup::Scheduler) => {
+        Some(ActorRole::Etcd(number)) => etcd_status(cx, number),
+        Some(ActorRole::Scheduler(_)) if is_leader(ElectionGroup::Scheduler) => {
             (Role::Leader, tr(ClusterMapText::Leader))
         }
-        Some(Seat::Controllers(_)) if is_leader(ElectionGroup::Controllers) => {
+        Some(ActorRole::Controllers(_)) if is_leader(ElectionGroup::Controllers) => {
             (Role::Leader, tr(ClusterMapText::Leader))
         }
-        Some(Seat::Scheduler(_) | Seat::Controllers(_)) => {
+        Some(ActorRole::Scheduler(_) | ActorRole::Controllers(_)) => {
             (Role::Follower, tr(ClusterMapText::Standby))
         }
         Some(
-            Seat::Kubectl
-            | Seat::Balancer
-            | Seat::Metrics
-            | Seat::ApiServer(_)
-            | Seat::Kubelet(_)
-            | Seat::Runtime(_)
-            | Seat::Proxy(_)
-            | Seat::Traffic(_)
-            | Seat::Autoscaler
-            | Seat::Authorizer
-            | Seat::Cloud,
+            ActorRole::Kubectl
+            | ActorRole::Balancer
+            | ActorRole::Metrics
+            | ActorRole::ApiServer(_)
+            | ActorRole::Kubelet(_)
+            | ActorRole::Runtime(_)
+            | ActorRole::Proxy(_)
+            | ActorRole::Traffic(_)
+            | ActorRole::Autoscaler
+            | ActorRole::Authorizer
+            | ActorRole::Cloud,
         )
         | None => (Role::Good, tr(ClusterMapText::Works)),
     }

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use crate::cluster::ActorRole as Seating;
+use crate::cluster::ActorRole;
 use crate::dashboard::page_model::{Block, Page, Target, Text};
 use crate::dashboard::picture::{
     ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, EtcdMemberState,
@@ -45,7 +45,7 @@ pub(super) fn is_election_in_progress(cx: &ViewContext<'_>) -> bool {
 
 pub(super) fn member_slots(cx: &ViewContext<'_>) -> Vec<Slot> {
     let count = cx.seen.directory.counts().etcd_members;
-    (0..count).map(|number| cx.seen.directory.slot(Seating::Etcd(number))).collect()
+    (0..count).map(|number| cx.seen.directory.slot(ActorRole::Etcd(number))).collect()
 }
 
 /// The first etcd property that was violated within the last second.
@@ -102,7 +102,7 @@ fn member_state(
     });
     let name = |id: NodeId| {
         let number = u32::try_from(member_number(id.0).checked_sub(1)?).ok()?;
-        Some(directory.name(directory.slot(Seating::Etcd(number))))
+        Some(directory.name(directory.slot(ActorRole::Etcd(number))))
     };
     ElectionMember {
         target: Target::Process(slot),

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::picture::EtcdMemberState;
 use crate::dashboard::view_context::ViewContext;
@@ -81,7 +81,7 @@ fn member_snapshots(cx: &ViewContext<'_>) -> Vec<MemberSnapshot> {
     let snapshot = |(number, index): (u32, usize)| {
         let member = sim.world().etcd_member(index)?;
         let node = member.node();
-        let slot = directory.slot(Seat::Etcd(number));
+        let slot = directory.slot(ActorRole::Etcd(number));
         Some(MemberSnapshot {
             slot,
             id: node.id(),

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use crate::api::{Kind, ObjectKey};
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::cluster::ElectionGroup;
 use crate::dashboard::page_model::{Block, ChainLink, Column, Page, PageRow, Role, Table, Target};
 use crate::dashboard::page_model::{SizeTier, Text};
@@ -146,7 +146,7 @@ fn queue_summary(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
     };
     let name = cx.seen.directory.name(slot);
     let mut pairs = vec![(tr(W::Leads), Text::state(Role::Leader, name, cx.ascii))];
-    if let Some(Seat::Scheduler(number)) = cx.seen.directory.role(slot)
+    if let Some(ActorRole::Scheduler(number)) = cx.seen.directory.role(slot)
         && let Some([active, backoff, parked, tried]) = world.scheduler_queue(number)
     {
         let args = [

@@ -23,7 +23,7 @@ mod value_conversion;
 
 use std::sync::LazyLock;
 
-use crate::cluster::{Configs, SettingError as Refused, settings};
+use crate::cluster::{Configs, SettingError, settings};
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::source::SourceFiles;
@@ -140,8 +140,8 @@ impl SettingInfo {
     /// Checks whether the engine accepts the text without conversion.
     fn read(&self, text: &str) -> Result<(), &'static str> {
         match Configs::default().set(&self.full_name(), text) {
-            Err(Refused::Value(_, _, expected)) => Err(expected),
-            Ok(()) | Err(Refused::Unknown(_) | Refused::Ambiguous(..)) => Ok(()),
+            Err(SettingError::Value(_, _, expected)) => Err(expected),
+            Ok(()) | Err(SettingError::Unknown(_) | SettingError::Ambiguous(..)) => Ok(()),
         }
     }
 

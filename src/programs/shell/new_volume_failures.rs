@@ -10,7 +10,7 @@ use crate::kernel::Span;
 use crate::reference::{tag, version};
 
 use super::container_filesystem::ContainerFs;
-use super::known_health_ports::setting_value as told;
+use super::known_health_ports::setting_value;
 use super::{CommandBehavior, ProcessEnd, exits_without_command};
 
 /// The option that makes MySQL ignore `lost+found`.
@@ -25,7 +25,7 @@ pub(super) fn new_volume_failure(fs: ContainerFs<'_>) -> Option<CommandBehavior>
     let container = fs.container;
     let data_dir = fs.program().data_directory.as_ref();
     let unwritable = data_dir.filter(|dir| {
-        let folder = told(container, &dir.moved_by).unwrap_or(&dir.path);
+        let folder = setting_value(container, &dir.moved_by).unwrap_or(&dir.path);
         runs_main_program(container, &dir.executable)
             && fs.is_not_root()
             && fs.is_root_only_volume(folder)
@@ -53,7 +53,7 @@ fn fails_on_lost_and_found(fs: ContainerFs<'_>) -> bool {
     runs_main_program(container, &rule.executable)
         && !may_ignore
         && !words.any(|arg| arg.contains(MYSQL_IGNORE_OPTION))
-        && fs.is_new_disk(told(container, &rule.moved_by).unwrap_or(&rule.path))
+        && fs.is_new_disk(setting_value(container, &rule.moved_by).unwrap_or(&rule.path))
 }
 
 /// The version of the database in an image: `latest-pg16` has PostgreSQL 16.

@@ -1,7 +1,7 @@
 //! The rare situations of an `etcd` storm. The checks of etcd's properties recognize most of them.
 
 use crate::lab::Run;
-use crate::observe::{FactKind, Situation as Seen};
+use crate::observe::{FactKind, Situation};
 use crate::storm::RareSituation;
 use crate::texts::LocalizedText;
 use crate::wire::Note;
@@ -10,9 +10,9 @@ macro_rules! situations {
     ($($seen:ident $tr:literal $en:literal;)+ @own $($name:literal $own_tr:literal $own_en:literal $is_reached:expr;)+) => {
         pub(super) const ALL: &[RareSituation] = &[
             $(RareSituation {
-                name: Seen::$seen.name(),
+                name: Situation::$seen.name(),
                 text: LocalizedText { tr: $tr, en: $en },
-                is_reached: |run| run.reached_situations().contains(&Seen::$seen),
+                is_reached: |run| run.reached_situations().contains(&Situation::$seen),
             },)+
             $(RareSituation { name: $name, text: LocalizedText { tr: $own_tr, en: $own_en }, is_reached: $is_reached },)+
         ];
@@ -67,7 +67,7 @@ mod tests {
     #[test]
     fn every_situation_of_the_checks_is_listed() {
         assert!(
-            Seen::ALL
+            Situation::ALL
                 .iter()
                 .all(|situation| ALL.iter().any(|listed| listed.name == situation.name()))
         );

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use prova::api::{
-    Container, EndpointSlice, Event as Told, Kind, Labels, Object, ObjectKey, Pod, Service, Time,
-    Uid,
+    Container, EndpointSlice, Event as EventText, Kind, Labels, Object, ObjectKey, Pod, Service,
+    Time, Uid,
 };
 use prova::kernel::{Event, LinkSpec, Links, Sim, SimTime, Slot, Span, StartReason, World};
 use prova::kubelet::{Config as KubeletConfig, Kubelet, NodeFacts};
@@ -231,7 +231,7 @@ impl FakeApi {
                 Ok(ApiOk::Object(self.store(cx, changed.into(), WatchChange::Modified)))
             }
             (Object::Event(event), Patch::Merge(update)) => {
-                let mut changed = Told::clone(&event);
+                let mut changed = EventText::clone(&event);
                 changed.count =
                     update["count"].as_i64().and_then(|count| i32::try_from(count).ok()).unwrap();
                 changed.message = update["message"].as_str().unwrap().into();
@@ -276,7 +276,7 @@ impl FakeApi {
         Ok(ApiOk::Object(deleted))
     }
 
-    fn log_event(&mut self, now: SimTime, event: &Arc<Told>) {
+    fn log_event(&mut self, now: SimTime, event: &Arc<EventText>) {
         let about = &event.involved_object.name;
         self.log.push(format!("{} {about} {}: {}", format_time(now), event.reason, event.message));
     }

@@ -27,7 +27,7 @@ thread_local! {
 }
 
 /// Describes how to reproduce the panicking thread's run. Returns `None` outside a storm.
-pub(in crate::cli) fn reproduction_hint(lang: Lang) -> Option<String> {
+pub(crate) fn reproduction_hint(lang: Lang) -> Option<String> {
     let (seed, command) = RUNNING.take()?;
     Some(SweepPanicText::InSeed.fill(lang, &[("seed", seed.to_string()), ("command", command)]))
 }

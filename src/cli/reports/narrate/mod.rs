@@ -48,20 +48,20 @@ fn tone_style(tone: LineSeverity) -> Paint {
 }
 
 /// Prints the timeline of a run.
-pub(in crate::cli) struct Narrator<'s> {
+pub(crate) struct Narrator<'s> {
     screen: &'s mut CliScreen,
     buffer: OrderedLineBuffer,
     aggregator: FactAggregator,
 }
 
 impl<'s> Narrator<'s> {
-    pub(in crate::cli) fn new(screen: &'s mut CliScreen, plan: &Plan) -> Self {
+    pub(crate) fn new(screen: &'s mut CliScreen, plan: &Plan) -> Self {
         let aggregator = FactAggregator::new(screen.lang, plan);
         Narrator { screen, buffer: OrderedLineBuffer::default(), aggregator }
     }
 
     /// Closes all open groups and prints the remaining lines.
-    pub(in crate::cli) fn finish(&mut self) {
+    pub(crate) fn finish(&mut self) {
         self.aggregator.flush_expired(&mut self.buffer, SimTime::MAX);
         self.print();
     }
@@ -119,7 +119,7 @@ impl RunReader for Narrator<'_> {
 }
 
 /// Prints a timeline entry: timestamp, symbol, text, and a note below.
-pub(in crate::cli) fn print_line(screen: &mut CliScreen, line: &NarrationLine) {
+pub(crate) fn print_line(screen: &mut CliScreen, line: &NarrationLine) {
     let lang = screen.lang;
     if screen.options.plain {
         let at = number_format::timestamp(lang, line.at);

@@ -11,12 +11,12 @@ use crate::narration::LineSeverity;
 
 /// One line of the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::cli) struct NarrationLine {
-    pub(in crate::cli) at: SimTime,
-    pub(in crate::cli) tone: LineSeverity,
-    pub(in crate::cli) text: String,
+pub(crate) struct NarrationLine {
+    pub(crate) at: SimTime,
+    pub(crate) tone: LineSeverity,
+    pub(crate) text: String,
     /// The scenario author's note.
-    pub(in crate::cli) note: String,
+    pub(crate) note: String,
 }
 
 /// A position that is reserved for an incomplete line.

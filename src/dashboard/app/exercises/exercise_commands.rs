@@ -13,7 +13,7 @@ use crate::dashboard::exercise_panel::{
 };
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::dashboard::general;
 use crate::texts::incidents::IncidentText;
 
@@ -34,16 +34,16 @@ impl Exercises {
         if let GradingStatus::Judged(attempt) = &exercise_session.status
             && let Some((_, note)) = attempt.verdict.note.as_ref().filter(|_| tried)
         {
-            lines.push(Say::MistakeNote.fill(lang, &[("note", note.as_str())]));
+            lines.push(ExercisePanelText::MistakeNote.fill(lang, &[("note", note.as_str())]));
         }
         lines.extend(hints(&exercise_session.exercise, level, lang).iter().map(Text::letters));
         if usize::try_from(before).is_ok_and(|before| before >= total) {
-            lines.push(ui.words().text(Say::HintLast));
+            lines.push(ui.words().text(ExercisePanelText::HintLast));
         }
         ui.effects.push(Effect::Progress(id));
         ui.cache = PageCache::default();
         let last = lines.len().saturating_sub(1);
-        ui.show_text(PromptKind::Hint, Say::HintTitle.text(lang), &lines.join("\n"));
+        ui.show_text(PromptKind::Hint, ExercisePanelText::HintTitle.text(lang), &lines.join("\n"));
         if let Some(overlay) = &mut ui.overlay {
             overlay.selected = Some(last);
         }
@@ -55,7 +55,7 @@ impl Exercises {
         let ids = embedded_assets::exercise_ids();
         let done = ids.iter().filter(|id| self.progress.state(id) == ExerciseState::Done).count();
         let args = [("done", done.to_string()), ("all", ids.len().to_string())];
-        let title = Say::ListTitle.fill(lang, &args);
+        let title = ExercisePanelText::ListTitle.fill(lang, &args);
         let current = self.exercise_session.as_ref().map(|session| session.exercise.id.clone());
         let selected = ids.iter().position(|id| current.as_deref() == Some(*id));
         let items = ids.iter().filter_map(|id| {
@@ -65,10 +65,11 @@ impl Exercises {
                 [("title", exercise.title.clone()), ("minutes", exercise.minutes.to_string())];
             let mut description = Text::state(role, state.text(lang), ascii).and(Role::Plain, "  ");
             if exercise.incident.is_some() {
-                description =
-                    description.and(Role::Mark, format!("{}: ", Say::Incident.text(lang)));
+                description = description
+                    .and(Role::Mark, format!("{}: ", ExercisePanelText::Incident.text(lang)));
             }
-            let description = description.and(Role::Plain, Say::ListItem.fill(lang, &args));
+            let description =
+                description.and(Role::Plain, ExercisePanelText::ListItem.fill(lang, &args));
             Some(MenuItem::new(
                 Text::plain(*id),
                 description,
@@ -87,17 +88,21 @@ impl Exercises {
     pub(crate) fn confirm_reset(&self, ui: &mut UiState) {
         let lang = ui.look.lang;
         if self.exercise_session.is_none() {
-            ui.tell(Role::Unknown, ui.words().text(Say::NoExercise));
+            ui.tell(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
             return;
         }
-        let text = |key: Say| Text::plain(key.text(lang));
+        let text = |key: ExercisePanelText| Text::plain(key.text(lang));
         let items = vec![
-            MenuItem::new(text(Say::AgainNo), Text::default(), MenuAction::Cancel),
-            MenuItem::new(text(Say::AgainYes), text(Say::AgainYesHow), MenuAction::ResetExercise),
+            MenuItem::new(text(ExercisePanelText::AgainNo), Text::default(), MenuAction::Cancel),
+            MenuItem::new(
+                text(ExercisePanelText::AgainYes),
+                text(ExercisePanelText::AgainYesHow),
+                MenuAction::ResetExercise,
+            ),
         ];
         ui.open_prompt_with_title(
             PromptKind::ConfirmReset,
-            Say::AgainTitle.text(lang),
+            ExercisePanelText::AgainTitle.text(lang),
             None,
             items,
         );
@@ -107,16 +112,16 @@ impl Exercises {
     pub(crate) fn show_solution(&self, ui: &mut UiState) {
         let lang = ui.look.lang;
         let Some(exercise_session) = &self.exercise_session else {
-            ui.tell(Role::Unknown, ui.words().text(Say::NoExercise));
+            ui.tell(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
             return;
         };
         let id = &exercise_session.exercise.id;
         if !matches!(self.progress.state(id), ExerciseState::Done | ExerciseState::Skipped) {
-            ui.tell(Role::Unknown, ui.words().text(Say::SolutionLater));
+            ui.tell(Role::Unknown, ui.words().text(ExercisePanelText::SolutionLater));
             return;
         }
         let text = exercise_session.exercise.solution_text();
-        ui.show_text(PromptKind::Text, Say::SolutionTitle.text(lang), &text);
+        ui.show_text(PromptKind::Text, ExercisePanelText::SolutionTitle.text(lang), &text);
     }
 
     /// Marks the exercise as skipped and opens the next one.
@@ -124,7 +129,7 @@ impl Exercises {
         let lang = ui.look.lang;
         let Some(id) = self.exercise_session.as_ref().map(|session| session.exercise.id.clone())
         else {
-            ui.tell(Role::Unknown, ui.words().text(Say::NoExercise));
+            ui.tell(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
             return;
         };
         if ui.warn_if_unsaved() {
@@ -138,14 +143,14 @@ impl Exercises {
         if let Some(next) = next_unfinished_exercise(&id, |id| self.progress.state(id)) {
             self.open_exercise_or_notify(ui, kubectl, next);
         }
-        ui.tell(Role::Mark, Say::WasSkipped.fill(lang, &[("id", id)]));
+        ui.tell(Role::Mark, ExercisePanelText::WasSkipped.fill(lang, &[("id", id)]));
     }
 
     /// Handles `e`: asks the host to open an exercise file in an editor. In an incident, opens the kubectl
     /// prompt instead.
     pub(crate) fn edit_exercise_file(&self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
         let Some(exercise_session) = &self.exercise_session else {
-            return ui.tell(Role::Unknown, ui.words().text(Say::NoExercise));
+            return ui.tell(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
         };
         let files = exercise_session.exercise.learner_paths();
         if self.is_in_incident() && ui.session.is_some() {

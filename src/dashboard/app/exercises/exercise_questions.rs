@@ -9,7 +9,7 @@ use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::OrderedSet;
 use crate::scenario::scalar_types::Duration;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::{Key as _, Lang};
 
 use super::Exercises;
@@ -47,20 +47,21 @@ impl Exercises {
             ExpectedAnswer::Measure(_) | ExpectedAnswer::Count(_) | ExpectedAnswer::Near(_)
                 if question.unit.is_empty() =>
             {
-                Say::AnswerCount
+                ExercisePanelText::AnswerCount
             }
             ExpectedAnswer::First(_)
             | ExpectedAnswer::Measure(_)
             | ExpectedAnswer::Count(_)
-            | ExpectedAnswer::Near(_) => Say::AnswerNumber,
+            | ExpectedAnswer::Near(_) => ExercisePanelText::AnswerNumber,
             ExpectedAnswer::Text(expected) if expected.is.parse::<u64>().is_ok() => {
-                Say::AnswerCount
+                ExercisePanelText::AnswerCount
             }
-            ExpectedAnswer::Text(_) if choices.is_some() => Say::AnswerChoice,
-            ExpectedAnswer::Text(_) => Say::AnswerWord,
-            ExpectedAnswer::Order(_) => Say::AnswerOrder,
+            ExpectedAnswer::Text(_) if choices.is_some() => ExercisePanelText::AnswerChoice,
+            ExpectedAnswer::Text(_) => ExercisePanelText::AnswerWord,
+            ExpectedAnswer::Order(_) => ExercisePanelText::AnswerOrder,
         };
-        let (title, label) = (Say::AnswerTitle.text(lang), Say::AnswerLabel.text(lang));
+        let (title, label) =
+            (ExercisePanelText::AnswerTitle.text(lang), ExercisePanelText::AnswerLabel.text(lang));
         ui.open_prompt_with_title(
             PromptKind::Answer(question.name.clone()),
             title,
@@ -73,7 +74,7 @@ impl Exercises {
                 let offered = shuffled_options(&ordered.is).into_iter().enumerate();
                 let line = |(index, word): (usize, String)| {
                     let args = [("number", (index + 1).to_string()), ("word", word)];
-                    Text::plain(Say::Offered.fill(lang, &args))
+                    Text::plain(ExercisePanelText::Offered.fill(lang, &args))
                 };
                 overlay.text.extend(offered.map(line));
             }
@@ -91,7 +92,7 @@ impl Exercises {
     ) -> Result<(), String> {
         let lang = ui.look.lang;
         let Some(session) = &self.exercise_session else { return Ok(()) };
-        let unwritable = || ui.words().text(Say::AnswerUnwritable);
+        let unwritable = || ui.words().text(ExercisePanelText::AnswerUnwritable);
         let question = session.exercise.questions.iter().find(|question| question.name == name);
         let question = question.ok_or_else(unwritable)?;
         let value = parse_answer(question, input).map_err(|message| {
@@ -117,7 +118,7 @@ impl Exercises {
 /// Returns either yes and no, or the inline code spans of the last sentence in the task that lists the
 /// correct answer among others.
 fn answer_choices(task: &str, correct: &str, lang: Lang) -> Option<String> {
-    let yes_or_no = Say::YesOrNo.text(lang);
+    let yes_or_no = ExercisePanelText::YesOrNo.text(lang);
     if yes_or_no.split(" · ").any(|word| word == correct) {
         return Some(yes_or_no.to_owned());
     }
@@ -131,7 +132,7 @@ fn answer_choices(task: &str, correct: &str, lang: Lang) -> Option<String> {
 /// Converts user input to the value to write to the answer file.
 ///
 /// Errors: a message that names the expected type of answer.
-fn parse_answer(question: &ExerciseQuestion, input: &str) -> Result<String, Say> {
+fn parse_answer(question: &ExerciseQuestion, input: &str) -> Result<String, ExercisePanelText> {
     let quoted =
         |word: &str| format!("\"{}\"", word.trim().replace('\\', "\\\\").replace('"', "\\\""));
     match &question.is {
@@ -155,10 +156,10 @@ fn parse_answer(question: &ExerciseQuestion, input: &str) -> Result<String, Say>
                 numbers => numbers.join(","),
             };
             let words: Option<Vec<String>> = spaced.split(',').map(word).collect();
-            let words = words.ok_or(Say::WantsWords)?;
+            let words = words.ok_or(ExercisePanelText::WantsWords)?;
             let unique: OrderedSet<&String> = words.iter().collect();
             if words.len() != ordered.is.len() || unique.len() != words.len() {
-                return Err(Say::WantsWords);
+                return Err(ExercisePanelText::WantsWords);
             }
             let words: Vec<String> = words.iter().map(|word| quoted(word)).collect();
             Ok(format!("[{}]", words.join(", ")))
@@ -173,9 +174,9 @@ fn parse_answer(question: &ExerciseQuestion, input: &str) -> Result<String, Say>
             let span = number.parse::<Duration>();
             match number.parse::<f64>() {
                 Ok(value) if value.is_finite() && value >= 0.0 => Ok(number),
-                Ok(_) => Err(Say::WantsNumber),
+                Ok(_) => Err(ExercisePanelText::WantsNumber),
                 Err(_) if span.is_ok() => Ok(quoted(&number)),
-                Err(_) => Err(Say::WantsNumber),
+                Err(_) => Err(ExercisePanelText::WantsNumber),
             }
         }
     }

@@ -9,7 +9,7 @@ use crate::dashboard::exercise_panel::{
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 
 use super::Exercises;
 
@@ -43,7 +43,8 @@ impl Exercises {
             exercise_session.revision =
                 exercise_session.revision.with_failure(record, &exercise_session.text);
             // So far the user has only seen the result of the first seed.
-            let message = Say::SeedBroken.fill(ui.look.lang, &[("seed", seed.to_string())]);
+            let message =
+                ExercisePanelText::SeedBroken.fill(ui.look.lang, &[("seed", seed.to_string())]);
             return ui.tell(Role::Bad, message);
         }
         if first_passed && seeds.is_done() {
@@ -56,7 +57,7 @@ impl Exercises {
                 session.task_pane.selected = next;
             }
             ui.effects.push(Effect::Progress(id));
-            ui.tell(Role::Good, ui.words().text(Say::SolvedNow));
+            ui.tell(Role::Good, ui.words().text(ExercisePanelText::SolvedNow));
             ui.close_hint(true);
         }
     }
@@ -73,7 +74,7 @@ impl Exercises {
             ("played", exercise_session.seeds.played.to_string()),
             ("all", SeedResults::all().to_string()),
         ];
-        let text = Say::Confirming.fill(ui.look.lang, &args);
+        let text = ExercisePanelText::Confirming.fill(ui.look.lang, &args);
         Some(Text::state(Role::Starting, text, ui.look.ascii))
     }
 }

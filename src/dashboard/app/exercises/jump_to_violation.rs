@@ -17,7 +17,7 @@ use crate::narration::number_format;
 use crate::observe::explain;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 
 use super::Exercises;
 
@@ -83,7 +83,8 @@ impl Exercises {
     /// Reports that all checks passed or that there is no verdict.
     fn notify_no_check_selected(&self, ui: &mut UiState) {
         let passed = ui.session.is_some() && !self.has_unanswered_question();
-        let message = if passed { Say::NothingBroken } else { Say::NoRunNow };
+        let message =
+            if passed { ExercisePanelText::NothingBroken } else { ExercisePanelText::NoRunNow };
         ui.tell(Role::Unknown, message.text(ui.look.lang));
     }
 
@@ -95,11 +96,11 @@ impl Exercises {
             return None;
         };
         let Some(at) = line.at else {
-            ui.tell(Role::Unknown, Say::NoViolation.text(lang));
+            ui.tell(Role::Unknown, ExercisePanelText::NoViolation.text(lang));
             return None;
         };
         if ui.session.is_none() {
-            ui.tell(Role::Unknown, Say::NoRunNow.text(lang));
+            ui.tell(Role::Unknown, ExercisePanelText::NoRunNow.text(lang));
             return None;
         }
         if !switch_to_case_run(ui, line.case.as_deref(), seed) {
@@ -118,7 +119,7 @@ impl Exercises {
         }
         let detail = if line.sides.is_some() || line.held { &line.demand } else { &line.seen };
         let args = [("at", number_format::timestamp(lang, at)), ("seen", detail.clone())];
-        ui.tell(Role::Mark, Say::WentTo.fill(lang, &args));
+        ui.tell(Role::Mark, ExercisePanelText::WentTo.fill(lang, &args));
         Some((at, line))
     }
 
@@ -152,7 +153,8 @@ impl Exercises {
                 && find_case_branch(ui, line.case.as_deref(), FIRST_SEED) == Some(session.current)
         });
         let mark = |line: &CheckResult| {
-            let name = Say::Mark.fill(ui.look.lang, &[("name", line.demand.as_str())]);
+            let name =
+                ExercisePanelText::Mark.fill(ui.look.lang, &[("name", line.demand.as_str())]);
             Some(TimelineMark { at: line.at?, kind: MarkKind::Own, name })
         };
         failed.filter(|line| line.sides.is_none()).filter_map(mark).collect()
@@ -167,7 +169,7 @@ impl Exercises {
         };
         let Some(exercise_session) = &self.exercise_session else { return };
         if exercise_session.exercise.kind.answers() {
-            ui.tell(Role::Unknown, Say::OneSeed.text(lang));
+            ui.tell(Role::Unknown, ExercisePanelText::OneSeed.text(lang));
             return;
         }
         let GradingStatus::Judged(attempt) = &exercise_session.status else { return };
@@ -179,7 +181,11 @@ impl Exercises {
         let passing = passing.filter(|passing| *passing != seed);
         let Some(passing) = passing else {
             let is_pending = !exercise_session.seeds.is_done() && attempt.wants_seeds();
-            let message = if is_pending { Say::SeedsWait } else { Say::NoPassing };
+            let message = if is_pending {
+                ExercisePanelText::SeedsWait
+            } else {
+                ExercisePanelText::NoPassing
+            };
             ui.tell(Role::Unknown, message.text(lang));
             return;
         };
@@ -209,10 +215,10 @@ fn switch_to_case_run(ui: &mut UiState, case: Option<&str>, seed: u64) -> bool {
     }
     let base = find_case_branch(ui, case, FIRST_SEED);
     let (Some(base), Some(session)) = (base, &mut ui.session) else {
-        ui.tell(Role::Unknown, Say::NoRunNow.text(lang));
+        ui.tell(Role::Unknown, ExercisePanelText::NoRunNow.text(lang));
         return false;
     };
-    let name = Say::SeedBranch.fill(lang, &[("seed", seed.to_string())]);
+    let name = ExercisePanelText::SeedBranch.fill(lang, &[("seed", seed.to_string())]);
     let name = case.map_or(name.clone(), |case| format!("{case}, {name}"));
     let before = std::mem::replace(&mut session.current, base);
     let forked = ui.fork(name, ForkChange::Seed(seed));

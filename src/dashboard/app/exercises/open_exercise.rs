@@ -30,7 +30,7 @@ use crate::lab::{RunOptions, Timeline, UserAction};
 use crate::scenario::insert_source_entry::{is_valid_ron, with_entries, with_field};
 use crate::scenario::steps::Action;
 use crate::texts::course::CourseMessage;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText as Say;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::learner_program::LearnerProgramMessage;
 use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
@@ -96,7 +96,7 @@ impl Exercises {
         let errors = crate::course::ron_loader::errors(&loaded, lang);
         let exercise = loaded.value.ok_or(errors)?;
         if exercise.program.is_some() && ui.is_in_browser {
-            return Err(Say::NeedsInstalled.fill(lang, &[("id", id)]));
+            return Err(ExercisePanelText::NeedsInstalled.fill(lang, &[("id", id)]));
         } else if exercise.program.is_some() {
             return Err(LearnerProgramMessage::InTerminal.fill(lang, &[("id", id)]));
         }
@@ -155,8 +155,11 @@ impl Exercises {
                 exercise_session.seeds = SeedResults::default();
             }
             GradingUpdate::Wrong(error) => {
-                let template =
-                    if is_diagnostic(&error) { Say::SavedInvalid } else { Say::SavedWrong };
+                let template = if is_diagnostic(&error) {
+                    ExercisePanelText::SavedInvalid
+                } else {
+                    ExercisePanelText::SavedWrong
+                };
                 let message =
                     template.fill(ui.look.lang, &[("why", summarize_error(&error, ui.look.lang))]);
                 exercise_session.status = GradingStatus::Wrong(error);
@@ -244,7 +247,11 @@ impl Exercises {
         if saved && (passed || !kubectl.is_in_kubectl(ui)) {
             // Acknowledge a save regardless of which panel has focus.
             let solved = passed && self.is_done();
-            let toast = if solved { (Role::Good, ui.words().text(Say::SolvedNow)) } else { toast };
+            let toast = if solved {
+                (Role::Good, ui.words().text(ExercisePanelText::SolvedNow))
+            } else {
+                toast
+            };
             if self.seed_check_status(ui).is_none() {
                 ui.tell(toast.0, toast.1);
             }
@@ -310,12 +317,12 @@ impl Exercises {
     }
 
     /// The top bar's message while no run is open.
-    pub(crate) fn no_run_message(&self) -> Say {
+    pub(crate) fn no_run_message(&self) -> ExercisePanelText {
         let is_prediction = self
             .exercise_session
             .as_ref()
             .is_some_and(|session| session.exercise.kind == ExerciseKind::T);
-        if is_prediction { Say::NoRun } else { Say::NoRunYet }
+        if is_prediction { ExercisePanelText::NoRun } else { ExercisePanelText::NoRunYet }
     }
 
     pub(crate) fn task_page(&self, ui: &UiState) -> Page {
@@ -373,7 +380,7 @@ impl Exercises {
             });
             return match next {
                 Some(id) => self.open_exercise_or_notify(ui, kubectl, id),
-                None => ui.tell(Role::Good, ui.words().text(Say::AllSolved)),
+                None => ui.tell(Role::Good, ui.words().text(ExercisePanelText::AllSolved)),
             };
         }
         let first = |session: &ExerciseSession| match &session.status {
@@ -413,16 +420,21 @@ impl Exercises {
         let text = with_entries(&exercise_session.text, "steps", std::iter::once(step));
         let Some(text) = text.filter(|text| is_valid_ron(text)) else { return };
         let file = exercise.desk_file();
-        let yes = Say::WriteYes.fill(lang, &[("file", file.as_str())]);
+        let yes = ExercisePanelText::WriteYes.fill(lang, &[("file", file.as_str())]);
         let items = vec![
             MenuItem::new(Text::plain(yes), Text::default(), MenuAction::Write(file, text)),
             MenuItem::new(
-                Text::plain(Say::WriteNo.text(lang)),
+                Text::plain(ExercisePanelText::WriteNo.text(lang)),
                 Text::default(),
                 MenuAction::Cancel,
             ),
         ];
-        ui.open_prompt_with_title(PromptKind::Menu, Say::WriteTitle.text(lang), None, items);
+        ui.open_prompt_with_title(
+            PromptKind::Menu,
+            ExercisePanelText::WriteTitle.text(lang),
+            None,
+            items,
+        );
     }
 
     pub(super) fn open_exercise_or_notify(
@@ -466,7 +478,7 @@ fn summarize_error(error: &str, lang: Lang) -> String {
         .and_then(|location| location.rsplit(':').nth(1))
         .filter(|line| !line.is_empty() && line.chars().all(|digit| digit.is_ascii_digit()));
     match line {
-        Some(line) => Say::AtLine.fill(lang, &[("line", line), ("why", message)]),
+        Some(line) => ExercisePanelText::AtLine.fill(lang, &[("line", line), ("why", message)]),
         None => message.to_owned(),
     }
 }
@@ -476,15 +488,15 @@ fn save_notice(attempt: &ExerciseAttempt, lang: Lang) -> (Role, String) {
     let verdict = &attempt.verdict;
     if !verdict.open.is_empty() {
         let args = [("count", verdict.open.len().to_string())];
-        return (Role::Waiting, Say::SavedOpen.fill(lang, &args));
+        return (Role::Waiting, ExercisePanelText::SavedOpen.fill(lang, &args));
     }
     let passed = verdict.lines.iter().filter(|line| line.held).count();
     let args = vec![("held", passed.to_string()), ("all", verdict.lines.len().to_string())];
     match verdict.lines.iter().find(|line| !line.held) {
-        None => (Role::Good, Say::SavedHeld.fill(lang, &args)),
+        None => (Role::Good, ExercisePanelText::SavedHeld.fill(lang, &args)),
         Some(line) => {
             let args = [args, vec![("demand", line.demand.clone())]].concat();
-            (Role::Bad, Say::SavedFailed.fill(lang, &args))
+            (Role::Bad, ExercisePanelText::SavedFailed.fill(lang, &args))
         }
     }
 }

@@ -8,7 +8,7 @@ use crate::api::Object;
 use crate::api::ObjectKey;
 use crate::api::Str;
 use crate::api::well_known_constants;
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::dashboard::picture::AvailabilityGap;
 use crate::kernel::{KernelNote, OrderedMap, OrderedSet, SimTime, Slot};
 use crate::observe::{FactKind, ObjectChange, Observation};
@@ -62,7 +62,7 @@ pub(super) fn availability_by_workload(
             FactKind::Noted(Note::Kernel(note)) => {
                 let machine = |slot: Slot| {
                     let is_machine =
-                        matches!(observation.directory.role(slot), Some(Seat::Runtime(_)));
+                        matches!(observation.directory.role(slot), Some(ActorRole::Runtime(_)));
                     let machine = observation.directory.machine_of(slot).filter(|_| is_machine)?;
                     Some(machine.name.clone())
                 };

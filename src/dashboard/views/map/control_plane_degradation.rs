@@ -2,7 +2,7 @@
 //! and rejected requests.
 
 use crate::api::Kind;
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Degradation, EtcdMemberView};
 use crate::dashboard::view_context::ViewContext;
@@ -88,7 +88,7 @@ fn forbidden_component(cx: &ViewContext<'_>) -> Option<Degradation> {
 fn api_servers_down(cx: &ViewContext<'_>) -> Option<Degradation> {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     let total = directory.counts().control_planes;
-    let slots = (0..total).map(|number| directory.slot(Seat::ApiServer(number)));
+    let slots = (0..total).map(|number| directory.slot(ActorRole::ApiServer(number)));
     let down: Vec<_> = slots.filter(|slot| sim.state(*slot) != ActorState::Running).collect();
     let up = total as usize - down.len();
     let args =

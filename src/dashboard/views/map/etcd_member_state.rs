@@ -1,6 +1,6 @@
 //! Collects the state of etcd's members, and whether writes are possible.
 
-use crate::cluster::{ActorRole as Seat, ElectionGroup};
+use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{EtcdMemberState, EtcdMemberView, WriteOutage};
 use crate::dashboard::view_context::ViewContext;
@@ -15,7 +15,7 @@ pub(super) fn members(cx: &ViewContext<'_>) -> Vec<EtcdMemberView> {
     let leader = leader(cx);
     let member = |(number, index): (u32, usize)| {
         let member = world.etcd_member(index)?;
-        let slot = directory.slot(Seat::Etcd(number));
+        let slot = directory.slot(ActorRole::Etcd(number));
         Some(EtcdMemberView {
             target: Target::Process(slot),
             name: directory.name(slot),
@@ -37,8 +37,9 @@ pub(in crate::dashboard::views) fn leader(cx: &ViewContext<'_>) -> Option<Slot> 
 pub(in crate::dashboard::views) fn is_partitioned(cx: &ViewContext<'_>, slot: Slot) -> bool {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     let total = directory.counts().etcd_members;
-    let others =
-        (0..total).map(|number| directory.slot(Seat::Etcd(number))).filter(|other| *other != slot);
+    let others = (0..total)
+        .map(|number| directory.slot(ActorRole::Etcd(number)))
+        .filter(|other| *other != slot);
     let is_severed =
         |other: &Slot| sim.links().severs(slot, *other) || sim.links().severs(*other, slot);
     is_alive(cx, slot) && others.filter(is_severed).count() * 2 >= total as usize
@@ -80,7 +81,7 @@ pub(super) fn write_outage(
     members: &[EtcdMemberView],
 ) -> Option<WriteOutage> {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
-    let servers = (0..directory.counts().control_planes).map(Seat::ApiServer);
+    let servers = (0..directory.counts().control_planes).map(ActorRole::ApiServer);
     let mut states = servers.map(|server| sim.state(directory.slot(server)));
     if !states.any(|state| state == ActorState::Running) {
         return Some(WriteOutage::NoApi);

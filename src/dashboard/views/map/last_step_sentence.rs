@@ -1,6 +1,6 @@
 //! Describes the last simulation step in one sentence: sender, action and receiver.
 
-use crate::cluster::ActorRole as Seat;
+use crate::cluster::ActorRole;
 use crate::dashboard::notable_facts::is_notable;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Slot;
@@ -101,23 +101,25 @@ fn capitalize_sentence(text: &str, lang: Lang) -> String {
 fn actor_name(cx: &ViewContext<'_>, slot: Slot, is_recipient: bool) -> String {
     let (lang, directory) = (cx.lang, &cx.seen.directory);
     let (subject, recipient) = match directory.role(slot) {
-        Some(Seat::ApiServer(_)) => (ActorNameText::ApiServer, ActorNameText::ToApiServer),
-        Some(Seat::Scheduler(_)) => (ActorNameText::Scheduler, ActorNameText::ToScheduler),
-        Some(Seat::Controllers(_)) => (ActorNameText::Controllers, ActorNameText::ToControllers),
-        Some(Seat::Kubelet(_)) => (ActorNameText::Kubelet, ActorNameText::ToKubelet),
-        Some(Seat::Proxy(_)) => (ActorNameText::Proxy, ActorNameText::ToProxy),
-        Some(Seat::Traffic(_)) => (ActorNameText::Customer, ActorNameText::ToCustomer),
-        Some(Seat::Balancer) => (ActorNameText::Balancer, ActorNameText::ToBalancer),
-        Some(Seat::Metrics) => (ActorNameText::Metrics, ActorNameText::ToMetrics),
-        Some(Seat::Autoscaler) => (ActorNameText::Autoscaler, ActorNameText::ToAutoscaler),
-        Some(Seat::Cloud) => (ActorNameText::Cloud, ActorNameText::ToCloud),
-        Some(Seat::Authorizer) => (ActorNameText::Authorizer, ActorNameText::ToAuthorizer),
-        Some(Seat::Kubectl) => (ActorNameText::Person, ActorNameText::ToPerson),
-        Some(Seat::Runtime(_)) => (ActorNameText::Machine, ActorNameText::ToMachine),
-        Some(Seat::Etcd(_)) | None if is_recipient => {
+        Some(ActorRole::ApiServer(_)) => (ActorNameText::ApiServer, ActorNameText::ToApiServer),
+        Some(ActorRole::Scheduler(_)) => (ActorNameText::Scheduler, ActorNameText::ToScheduler),
+        Some(ActorRole::Controllers(_)) => {
+            (ActorNameText::Controllers, ActorNameText::ToControllers)
+        }
+        Some(ActorRole::Kubelet(_)) => (ActorNameText::Kubelet, ActorNameText::ToKubelet),
+        Some(ActorRole::Proxy(_)) => (ActorNameText::Proxy, ActorNameText::ToProxy),
+        Some(ActorRole::Traffic(_)) => (ActorNameText::Customer, ActorNameText::ToCustomer),
+        Some(ActorRole::Balancer) => (ActorNameText::Balancer, ActorNameText::ToBalancer),
+        Some(ActorRole::Metrics) => (ActorNameText::Metrics, ActorNameText::ToMetrics),
+        Some(ActorRole::Autoscaler) => (ActorNameText::Autoscaler, ActorNameText::ToAutoscaler),
+        Some(ActorRole::Cloud) => (ActorNameText::Cloud, ActorNameText::ToCloud),
+        Some(ActorRole::Authorizer) => (ActorNameText::Authorizer, ActorNameText::ToAuthorizer),
+        Some(ActorRole::Kubectl) => (ActorNameText::Person, ActorNameText::ToPerson),
+        Some(ActorRole::Runtime(_)) => (ActorNameText::Machine, ActorNameText::ToMachine),
+        Some(ActorRole::Etcd(_)) | None if is_recipient => {
             (ActorNameText::ToMember, ActorNameText::ToMember)
         }
-        Some(Seat::Etcd(_)) | None => return directory.name(slot).to_string(),
+        Some(ActorRole::Etcd(_)) | None => return directory.name(slot).to_string(),
     };
     let host = directory.machine_of(slot).map(|host| host.name.to_string()).unwrap_or_default();
     let args = [("node", host), ("name", directory.name(slot).to_string())];

@@ -1,7 +1,7 @@
 //! Selects the sentence that describes a message or a timer, by its name in the message log.
 
 use crate::api::Kind;
-use crate::cluster::{ActorRole as Seat, Directory};
+use crate::cluster::{ActorRole, Directory};
 use crate::kernel::Slot;
 use crate::observe::Delivery;
 use crate::texts::dashboard::views::last_step_sentences::StepDescriptionText as W;
@@ -9,7 +9,7 @@ use crate::texts::dashboard::views::last_step_sentences::StepDescriptionText as 
 pub(super) fn sentence_for(directory: &Directory, delivery: &Delivery) -> W {
     let role = |slot: Slot| directory.role(slot);
     let object = delivery.object.as_ref();
-    let from_node = matches!(role(delivery.from), Some(Seat::Kubelet(_)));
+    let from_node = matches!(role(delivery.from), Some(ActorRole::Kubelet(_)));
     let is_heartbeat = object.is_some_and(|(kind, _)| *kind == Kind::Lease) && from_node;
     let lookup = |table: &[(&str, W)], name: &str| {
         table.iter().find(|(key, _)| *key == name).map(|(_, sentence)| *sentence)
@@ -21,7 +21,7 @@ pub(super) fn sentence_for(directory: &Directory, delivery: &Delivery) -> W {
         return lookup(TIMER_SENTENCES, delivery.chore).unwrap_or(W::OnTimer);
     }
     // Some requests share a name with their response. The response is the one sent to the kubelet.
-    let to_kubelet = matches!(role(delivery.to), Some(Seat::Kubelet(_)));
+    let to_kubelet = matches!(role(delivery.to), Some(ActorRole::Kubelet(_)));
     match (delivery.word, object) {
         ("update" | "patch", _) if is_heartbeat => W::Heartbeat,
         ("list", _) => W::List,
@@ -29,7 +29,9 @@ pub(super) fn sentence_for(directory: &Directory, delivery: &Delivery) -> W {
         ("Response", None) => W::Done,
         ("ImageStatus", _) if to_kubelet => W::ImageTold,
         ("NodeUse", _) if to_kubelet => W::RoomTold,
-        ("Refused", _) if matches!(role(delivery.to), Some(Seat::Traffic(_))) => W::CallRefused,
+        ("Refused", _) if matches!(role(delivery.to), Some(ActorRole::Traffic(_))) => {
+            W::CallRefused
+        }
         (name, _) => lookup(MESSAGE_SENTENCES, name).unwrap_or(W::Other),
     }
 }

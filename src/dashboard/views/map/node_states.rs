@@ -3,13 +3,13 @@
 use crate::api::ConditionStatus;
 use crate::api::KeyRef;
 use crate::api::Kind;
-use crate::api::Node as Told;
+use crate::api::Node as NodeText;
 use crate::api::ObjectKey;
 use crate::api::Resource as _;
 use crate::api::Str;
 use crate::api::Taint;
 use crate::api::well_known_constants;
-use crate::cluster::{ActorRole as Seat, ClusterMachine};
+use crate::cluster::{ActorRole, ClusterMachine};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
     MAX_NODE_CARDS, MachineFault, NodeView, PodDisplayState, ReportedStatus, ZoneView,
@@ -41,7 +41,7 @@ pub(super) fn build_zones(cx: &ViewContext<'_>, versions: &VersionLabels) -> Vec
     let zones = workers_by_zone(cx);
     let shared = scan_context(cx, zones.values().map(Vec::len).sum::<usize>() > MAX_NODE_CARDS);
     let booting = cx.run.sim().world().booting();
-    let zone = |(name, mut workers): (&str, Vec<(&str, Option<&Told>)>)| {
+    let zone = |(name, mut workers): (&str, Vec<(&str, Option<&NodeText>)>)| {
         workers.sort_by_cached_key(|(name, _)| natural_sort_key(name));
         let capacity = workers.len();
         let indexed = workers.into_iter().enumerate();
@@ -59,13 +59,13 @@ pub(super) fn build_zones(cx: &ViewContext<'_>, versions: &VersionLabels) -> Vec
 /// The worker names in each zone, with the Node object if the worker has registered.
 fn workers_by_zone<'s>(
     cx: &ViewContext<'s>,
-) -> OrderedMap<&'s str, Vec<(&'s str, Option<&'s Told>)>> {
+) -> OrderedMap<&'s str, Vec<(&'s str, Option<&'s NodeText>)>> {
     let (directory, model) = (&cx.seen.directory, &cx.seen.model);
     let get_node = |name: &str| {
         let found = model.named(Kind::Node, KeyRef { namespace: "", name });
-        found.and_then(Told::of).map(|node| &**node)
+        found.and_then(NodeText::of).map(|node| &**node)
     };
-    let mut zones: OrderedMap<&str, Vec<(&str, Option<&Told>)>> = OrderedMap::new();
+    let mut zones: OrderedMap<&str, Vec<(&str, Option<&NodeText>)>> = OrderedMap::new();
     let registers = |plan: &&NodePlan| plan.known.as_ref().is_none_or(|spec| spec.registers);
     let cluster = &cx.run.plan().cluster;
     let spares = cluster.groups.iter().flat_map(|group| &group.spares);
@@ -81,11 +81,12 @@ fn workers_by_zone<'s>(
         .iter()
         .take_while(runs_control_plane)
         .filter_map(|host| get_node(&host.name));
-    let planned: Vec<&Told> = zones.values().flatten().filter_map(|(_, object)| *object).collect();
+    let planned: Vec<&NodeText> =
+        zones.values().flatten().filter_map(|(_, object)| *object).collect();
     // Search for manually created Nodes only if the counts show that some exist.
     if planned.len() + planes.count() < model.count(Kind::Node) {
         let planned: OrderedSet<&Str> = planned.iter().map(|node| &node.metadata.name).collect();
-        for node in model.of::<Told>().filter(|node| !planned.contains(&node.metadata.name)) {
+        for node in model.of::<NodeText>().filter(|node| !planned.contains(&node.metadata.name)) {
             let name = node.metadata.name.as_str();
             if directory.machine(name).filter(runs_control_plane).is_none() {
                 let zone = node
@@ -114,7 +115,7 @@ fn scan_context(cx: &ViewContext<'_>, is_large: bool) -> NodeScanContext {
     let sim = cx.run.sim();
     let world = sim.world();
     let slots = (0..cx.seen.directory.counts().control_planes)
-        .map(|number| cx.seen.directory.slot(Seat::ApiServer(number)));
+        .map(|number| cx.seen.directory.slot(ActorRole::ApiServer(number)));
     let mut answers = cx.seen.flow.of_late(cx.run.now());
     count_pending_as_lost(cx, &mut answers);
     NodeScanContext {
@@ -197,7 +198,7 @@ fn booting_node((index, name): (usize, &str), grace: Span) -> NodeView {
 
 fn registered_node(
     cx: &ViewContext<'_>,
-    (index, object): (usize, &Told),
+    (index, object): (usize, &NodeText),
     shared: &NodeScanContext,
     versions: &VersionLabels,
 ) -> NodeView {
@@ -250,7 +251,7 @@ fn was_shut_down(cx: &ViewContext<'_>, name: &str) -> bool {
 }
 
 /// The node's first pressure condition. Checks the taints, which is fast because most nodes have none.
-fn pressure_condition(node: &Told) -> Option<Str> {
+fn pressure_condition(node: &NodeText) -> Option<Str> {
     static PRESSURE_TAINTS: [(Str, Str); 3] = [
         (well_known_constants::TAINT_MEMORY_PRESSURE, well_known_constants::MEMORY_PRESSURE),
         (well_known_constants::TAINT_DISK_PRESSURE, well_known_constants::DISK_PRESSURE),
@@ -268,19 +269,19 @@ fn requested_cpu(cx: &ViewContext<'_>, name: &str) -> i64 {
 fn worst_fault(cx: &ViewContext<'_>, name: &str, shared: &NodeScanContext) -> Option<MachineFault> {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     let host = directory.machine(name)?;
-    let find = |predicate: fn(Seat) -> bool| {
+    let find = |predicate: fn(ActorRole) -> bool| {
         let has_role = |slot: &&Slot| directory.role(**slot).is_some_and(predicate);
         host.slots.iter().find(has_role).copied()
     };
-    let machine = find(|seat| matches!(seat, Seat::Runtime(_)))?;
-    let kubelet = find(|seat| matches!(seat, Seat::Kubelet(_)))?;
+    let machine = find(|seat| matches!(seat, ActorRole::Runtime(_)))?;
+    let kubelet = find(|seat| matches!(seat, ActorRole::Kubelet(_)))?;
     match sim.state(machine) {
         ActorState::Crashed => return Some(MachineFault::Dead),
         ActorState::Paused => return Some(MachineFault::Frozen),
         ActorState::Running => {}
     }
     let severed = |slot: &Slot| sim.links().severs(kubelet, *slot);
-    let balancer = directory.slot(Seat::Balancer);
+    let balancer = directory.slot(ActorRole::Balancer);
     let servers = &shared.api_servers;
     if !servers.is_empty() && (servers.iter().all(severed) || severed(&balancer)) {
         return Some(MachineFault::Cut);
@@ -292,7 +293,7 @@ fn worst_fault(cx: &ViewContext<'_>, name: &str, shared: &NodeScanContext) -> Op
             // In a large cluster, inspect only nodes that have had a fault.
             let never_faulted = shared.is_large && cx.seen.facts.fault_on(name).is_none();
             let is_up = never_faulted || sim.world().runtime(name).is_none_or(Runtime::daemon_up);
-            let proxy = find(|seat| matches!(seat, Seat::Proxy(_)));
+            let proxy = find(|seat| matches!(seat, ActorRole::Proxy(_)));
             let has_stopped = proxy.is_some_and(|slot| sim.state(slot) != ActorState::Running);
             if is_up {
                 has_stopped.then_some(MachineFault::ProxyDead)

@@ -2,7 +2,7 @@
 
 use crate::api::Condition;
 use crate::api::ObjectKey;
-use crate::api::Pod as Told;
+use crate::api::Pod as PodText;
 use crate::api::Resource as _;
 use crate::api::Str;
 use crate::api::well_known_constants;
@@ -47,7 +47,7 @@ pub(super) fn pods_on_node(
         running_uids.insert(pod.metadata.uid);
         // Prefer the API server's copy, which is newer than the node's.
         let key = pod.metadata.key();
-        let object = cx.seen.model.get(Kind::Pod, &key).and_then(Told::of);
+        let object = cx.seen.model.get(Kind::Pod, &key).and_then(PodText::of);
         let object = object.filter(|object| object.metadata.uid == pod.metadata.uid);
         let object = object.map_or(&**pod, |object| &**object);
         let display = pod_state_for_fault(fault).or_else(|| display_state(object, *activity));
@@ -55,7 +55,7 @@ pub(super) fn pods_on_node(
     }
     let not_started =
         cx.seen.model.pods_on(node).filter(|pod| !running_uids.contains(&pod.metadata.uid));
-    let is_active = |pod: &&Told| !pod.is_terminal();
+    let is_active = |pod: &&PodText| !pod.is_terminal();
     for object in not_started.filter(is_active) {
         let display =
             pod_state_for_fault(fault).or_else(|| display_state(object, PodActivity::Rests));
@@ -64,7 +64,7 @@ pub(super) fn pods_on_node(
     pods.retain(|(pod, _)| pod.metadata.namespace != well_known_constants::NS_KUBE_SYSTEM);
     // Sort the newest pod last, so existing pods keep their positions.
     pods.sort_by_key(|(pod, _)| (pod.metadata.creation_timestamp, pod.metadata.name.clone()));
-    let to_tile = |(object, display): (&Told, PodDisplayState)| {
+    let to_tile = |(object, display): (&PodText, PodDisplayState)| {
         let mut tile = build_pod(cx, object, display, versions);
         tile.lags = running.iter().any(|(pod, activity)| {
             *activity == PodActivity::Lags && pod.metadata.uid == object.metadata.uid
@@ -80,7 +80,7 @@ pub(super) fn pods_on_node(
 }
 
 /// The reason from the latest Event of a stuck pod. Its status shows only `ContainerCreating`.
-fn stuck_reason(cx: &ViewContext<'_>, object: &Told) -> Option<String> {
+fn stuck_reason(cx: &ViewContext<'_>, object: &PodText) -> Option<String> {
     let is_new = |created: Time| cx.run.now().since(created.0) < STUCK_TIMEOUT;
     if object.status.phase != PodPhase::Pending
         || object.metadata.creation_timestamp.is_none_or(is_new)
@@ -95,7 +95,7 @@ fn stuck_reason(cx: &ViewContext<'_>, object: &Told) -> Option<String> {
 }
 
 /// Returns `None` for a pod that has finished.
-fn display_state(object: &Told, activity: PodActivity) -> Option<PodDisplayState> {
+fn display_state(object: &PodText, activity: PodActivity) -> Option<PodDisplayState> {
     let state = PodState::of(object);
     Some(match activity {
         PodActivity::Fetches(progress) => PodDisplayState::Starts(progress / 2),
@@ -120,7 +120,7 @@ fn display_state(object: &Told, activity: PodActivity) -> Option<PodDisplayState
 
 fn build_pod(
     cx: &ViewContext<'_>,
-    object: &Told,
+    object: &PodText,
     display: PodDisplayState,
     versions: &VersionLabels,
 ) -> PodView {
@@ -151,7 +151,7 @@ pub(super) fn first_hidden_failing_pod(
 ) -> Option<UnhealthyPod> {
     let model = &cx.seen.model;
     let (count, key) = model.backlog().failing()?;
-    let object = model.get(Kind::Pod, key).and_then(Told::of)?;
+    let object = model.get(Kind::Pod, key).and_then(PodText::of)?;
     (is_large || is_system_pod(object)).then(|| UnhealthyPod {
         target: Target::Object(Kind::Pod, key.clone()),
         name: display_name(cx, object),
@@ -161,7 +161,7 @@ pub(super) fn first_hidden_failing_pod(
 }
 
 /// The name of the pod's workload, or the pod's name for StatefulSet and standalone pods.
-fn display_name(cx: &ViewContext<'_>, object: &Told) -> String {
+fn display_name(cx: &ViewContext<'_>, object: &PodText) -> String {
     let key = object.metadata.key();
     let owner = object.metadata.controller().filter(|owner| owner.kind != Kind::StatefulSet);
     match owner {
@@ -180,8 +180,8 @@ pub(super) fn unscheduled_pods(cx: &ViewContext<'_>) -> (usize, Vec<PendingPodVi
         model.tally().on("").iter().filter(|group| group.state.health == PodHealth::Waiting);
     let count = groups.map(|group| group.pods).sum();
     let pods = model.backlog().waiting().take(WAITING_MAX);
-    let pods = pods.filter_map(|key| model.get(Kind::Pod, key).and_then(Told::of));
-    let waiting = |object: &Told| PendingPodView {
+    let pods = pods.filter_map(|key| model.get(Kind::Pod, key).and_then(PodText::of));
+    let waiting = |object: &PodText| PendingPodView {
         target: Target::Object(Kind::Pod, object.metadata.key()),
         name: display_name(cx, object),
         lack: pending_reason(object.status.conditions.get(&well_known_constants::POD_SCHEDULED)),

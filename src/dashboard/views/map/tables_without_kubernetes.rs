@@ -13,7 +13,7 @@ use crate::narration::number_format;
 use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::ManualHostsText;
-use crate::texts::dashboard::views::cluster_picture::ManualOperationText as Person;
+use crate::texts::dashboard::views::cluster_picture::ManualOperationText;
 use crate::texts::dashboard::views::flow_diagrams::AddressTableText as W;
 use crate::wire::Note;
 use crate::wire::manual_deployment_messages::ManualAction;
@@ -242,7 +242,7 @@ pub(in crate::dashboard::views) fn explanation_page(
         let span = number_format::approximate_duration(lang, until.since(now));
         prose.push(Text::state(
             Role::Warning,
-            Person::NobodyLooks.fill(lang, &[("span", span)]),
+            ManualOperationText::NobodyLooks.fill(lang, &[("span", span)]),
             cx.ascii,
         ));
     }

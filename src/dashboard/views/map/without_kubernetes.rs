@@ -15,9 +15,7 @@ use crate::narration::number_format;
 use crate::observe::ResponseCounts;
 use crate::runtime::PodActivity;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::{
-    ManualOperationText as W, PictureHeadline as Say,
-};
+use crate::texts::dashboard::views::cluster_picture::{ManualOperationText as W, PictureHeadline};
 use crate::texts::dashboard::views::objects::ObjectViewText;
 
 use super::{
@@ -299,17 +297,20 @@ fn all_running_headline(cx: &ViewContext<'_>, cluster: &ClusterPicture, stale: u
         .fill(lang, &[("count", databases.len().to_string()), ("orders", orders.join(", "))]);
     let served = recent.served.to_string();
     let (summary, detail) = if recent.lost > 0 {
-        let summary = Say::Losing.fill(lang, &[("lost", recent.lost.to_string())]);
+        let summary = PictureHeadline::Losing.fill(lang, &[("lost", recent.lost.to_string())]);
         let detail = match stale {
-            0 => Say::LosingMore.fill(lang, &[("served", served)]),
+            0 => PictureHeadline::LosingMore.fill(lang, &[("served", served)]),
             _ => W::StaleMore.fill(lang, &[("count", stale.to_string())]),
         };
         (summary, detail)
     } else {
         let rate =
             number_format::rate(lang, cluster.customers.map_or(0, |customers| customers.rate));
-        let healthy = Say::CalmServed.fill(lang, &[("rate", rate)]);
-        (Say::Calm.text(lang).to_owned(), if databases.len() > 1 { diverged } else { healthy })
+        let healthy = PictureHeadline::CalmServed.fill(lang, &[("rate", rate)]);
+        (
+            PictureHeadline::Calm.text(lang).to_owned(),
+            if databases.len() > 1 { diverged } else { healthy },
+        )
     };
     Headline { says: summary, more: detail, step: String::new() }
 }

@@ -37,7 +37,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{FileId, SourceLocation, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::CodeText;
-use crate::texts::diagnostics::{component_flags, contradictions as physics};
+use crate::texts::diagnostics::{component_flags, contradictions};
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_check::*;
@@ -98,7 +98,7 @@ impl ScenarioChecker<'_> {
         let end_of_run = self.location(self.inventory.until.span);
         if from.value >= until && from.value.0.as_nanos() > 0 {
             let late = self
-                .after_end_diagnostic(&physics::WINDOW_AFTER_END, from.span)
+                .after_end_diagnostic(&contradictions::WINDOW_AFTER_END, from.span)
                 .arg("from", from.value.to_string())
                 .arg("until", until.to_string());
             return self.push(
@@ -109,11 +109,12 @@ impl ScenarioChecker<'_> {
         let base = if relative { from.value.0.as_nanos() } else { 0 };
         let moment = base.saturating_add(end.value.0.as_nanos());
         if moment <= from.value.0.as_nanos() {
-            let empty = Diagnostic::error(&physics::WINDOW_EMPTY, self.location(end.span));
+            let empty = Diagnostic::error(&contradictions::WINDOW_EMPTY, self.location(end.span));
             self.push(empty.arg("from", from.value.to_string()).arg("end", end.value.to_string()));
         } else if moment > until.0.as_nanos() {
-            let over = Diagnostic::warning(&physics::WINDOW_PAST_END, self.location(end.span))
-                .arg("until", until.to_string());
+            let over =
+                Diagnostic::warning(&contradictions::WINDOW_PAST_END, self.location(end.span))
+                    .arg("until", until.to_string());
             self.push(
                 over.also_if(end_of_run, crate::texts::diagnostics::SecondaryLabel::UntilHere),
             );
@@ -152,14 +153,14 @@ impl ScenarioChecker<'_> {
     pub fn bounds<const N: usize>(&mut self, bounds: [Option<u64>; N]) {
         if bounds.iter().all(Option::is_none) {
             let location = self.location(self.current_span);
-            self.push(Diagnostic::error(&physics::NO_BOUND, location));
+            self.push(Diagnostic::error(&contradictions::NO_BOUND, location));
         }
         if let [Some(min), Some(max), ..] = bounds.as_slice()
             && N == 3
             && min > max
         {
             let location = self.location(self.current_span);
-            let empty = Diagnostic::error(&physics::BOUNDS_EMPTY, location);
+            let empty = Diagnostic::error(&contradictions::BOUNDS_EMPTY, location);
             self.push(empty.arg("least", min.to_string()).arg("most", max.to_string()));
         }
     }
@@ -167,7 +168,7 @@ impl ScenarioChecker<'_> {
     /// Reports a partition with an empty side.
     pub fn empty_side(&mut self) {
         let location = self.location(self.current_span);
-        self.push(Diagnostic::error(&physics::EMPTY_SIDE, location));
+        self.push(Diagnostic::error(&contradictions::EMPTY_SIDE, location));
     }
 
     /// Warns about a fault with no effect. Skipped if the step has an error, because unparsable values
@@ -181,7 +182,9 @@ impl ScenarioChecker<'_> {
                 && step.contains(&diagnostic.place.span.start)
         };
         if !self.diagnostics.iter().any(is_inside) {
-            self.push(Diagnostic::warning(&physics::DOES_NOTHING, location).arg("fields", fields));
+            self.push(
+                Diagnostic::warning(&contradictions::DOES_NOTHING, location).arg("fields", fields),
+            );
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::observe::FactKind;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline as Says, LayerLabel as W};
+use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
 use crate::wire::Note;
 
 use super::{HeadlineText, OBJECTS_MAX, application_pods, excerpt, pod_tile};
@@ -255,7 +255,7 @@ fn consumer_tile(
             (Some(MissingConfig::Key(key)), _) => (W::NoKey.fill(lang, &[("key", key)]), None),
             (Some(MissingConfig::Object), _) => (
                 W::Missing.text(lang).to_owned(),
-                Some((Says::SourceMissing.fill(lang, &args), String::new())),
+                Some((LayerHeadline::SourceMissing.fill(lang, &args), String::new())),
             ),
             (None, Some((key, value))) => {
                 tile.state = tile.state.max(ElementState::Degraded);
@@ -267,11 +267,17 @@ fn consumer_tile(
                     |value| W::StaleValue.fill(lang, &[("value", value)]),
                 );
                 let detail = if reference.is_synced {
-                    Says::StaleUntilSync
+                    LayerHeadline::StaleUntilSync
                 } else {
-                    Says::StaleUntilRestart
+                    LayerHeadline::StaleUntilRestart
                 };
-                (note, Some((Says::StaleConfiguration.fill(lang, &args), detail.fill(lang, &args))))
+                (
+                    note,
+                    Some((
+                        LayerHeadline::StaleConfiguration.fill(lang, &args),
+                        detail.fill(lang, &args),
+                    )),
+                )
             }
             (None, None) => return (Tile { note: usage.to_owned(), ..tile }, None),
         };

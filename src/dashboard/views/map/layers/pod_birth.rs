@@ -10,7 +10,7 @@ use crate::dashboard::views::shared_helpers::{display_key, restart_count};
 use crate::observe::{Fact, FactKind};
 use crate::runtime::PodActivity;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline as Says, LayerLabel as W};
+use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
 use crate::wire::Note;
 
 use super::super::missing_pods::workloads;
@@ -74,8 +74,12 @@ fn startup_from_workload(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Opti
         steps: startup_steps(cx, &owners, false),
         done: owners.len() - usize::from(needs_replica_set),
         is_stuck: cluster.short.is_some(),
-        summary: if needs_replica_set { Says::CreatesReplicaSet } else { Says::CreatesPod }
-            .fill(cx.lang, &[("name", &name)]),
+        summary: if needs_replica_set {
+            LayerHeadline::CreatesReplicaSet
+        } else {
+            LayerHeadline::CreatesPod
+        }
+        .fill(cx.lang, &[("name", &name)]),
         name,
         ..PodStartup::default()
     })
@@ -123,13 +127,13 @@ fn startup_from_pod(cx: &ViewContext<'_>, cluster: &ClusterPicture, pod: &Pod) -
             && node.fault.is_some_and(|fault| fault != MachineFault::ProxyDead)
     };
     let message = match step {
-        Some(Step::Owner | Step::Stored | Step::Bound) => Says::Schedules,
-        Some(Step::Kubelet) => Says::Prepares,
-        Some(Step::Pulled) => Says::Pulls,
-        Some(Step::Started) => Says::Starts,
-        Some(Step::Ready) => Says::Probes,
-        Some(Step::Endpoint) => Says::Publishes,
-        None => Says::Running,
+        Some(Step::Owner | Step::Stored | Step::Bound) => LayerHeadline::Schedules,
+        Some(Step::Kubelet) => LayerHeadline::Prepares,
+        Some(Step::Pulled) => LayerHeadline::Pulls,
+        Some(Step::Started) => LayerHeadline::Starts,
+        Some(Step::Ready) => LayerHeadline::Probes,
+        Some(Step::Endpoint) => LayerHeadline::Publishes,
+        None => LayerHeadline::Running,
     };
     let name = short_name(pod);
     PodStartup {

@@ -15,7 +15,7 @@ use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline as Says, LayerLabel as W};
+use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
 use crate::traffic::TrafficGenerator;
 
 use super::super::request_routes;
@@ -82,8 +82,8 @@ pub(super) fn describe_empty_service(
         .map(|service| (service, is_stranded(service)))
         .min_by_key(|(_, stranded)| !stranded)?;
     let summary =
-        Says::NoEndpoints.fill(cx.lang, &[("name", display_key(&service.metadata.key()))]);
-    Some(((summary, Says::NoEndpointsMore.text(cx.lang).to_owned()), is_stranded))
+        LayerHeadline::NoEndpoints.fill(cx.lang, &[("name", display_key(&service.metadata.key()))]);
+    Some(((summary, LayerHeadline::NoEndpointsMore.text(cx.lang).to_owned()), is_stranded))
 }
 
 pub(super) fn build_chains(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<Chain> {

@@ -9,7 +9,7 @@ use crate::narration::fact_sentence::workload_of;
 use crate::observe::{FactId, FactKind};
 use crate::scenario::steps::Action;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerHeadline as Says;
+use crate::texts::dashboard::views::map_layers::LayerHeadline;
 use crate::wire::Note;
 
 use super::{HeadlineText, application_pods, excerpt, short_name};
@@ -219,11 +219,14 @@ pub(super) fn describe_lost_files(
     let paths: OrderedSet<String> = lost.iter().map(|file| excerpt(file.path)).collect();
     let paths: Vec<String> = paths.into_iter().take(2).collect();
     let (summary, detail, path, location) = match &first.outcome {
-        FileOutcome::Stranded(location) => {
-            (Says::DataLeft, Says::DataLeftMore, excerpt(first.path), location.clone())
-        }
+        FileOutcome::Stranded(location) => (
+            LayerHeadline::DataLeft,
+            LayerHeadline::DataLeftMore,
+            excerpt(first.path),
+            location.clone(),
+        ),
         FileOutcome::Lost | FileOutcome::Readable => {
-            (Says::DataGone, Says::DataGoneMore, paths.join(", "), String::new())
+            (LayerHeadline::DataGone, LayerHeadline::DataGoneMore, paths.join(", "), String::new())
         }
     };
     let args = [("name", name), ("path", path), ("place", location)];
@@ -254,8 +257,8 @@ pub(super) fn describe_lost_orders(cx: &ViewContext<'_>) -> Option<HeadlineText>
     let name = display_key(database_services(cx).first()?);
     (locations > 1 && locations > database_pods(cx).len()).then(|| {
         (
-            Says::OrdersGone.text(cx.lang).to_owned(),
-            Says::OrdersGoneMore.fill(cx.lang, &[("name", name)]),
+            LayerHeadline::OrdersGone.text(cx.lang).to_owned(),
+            LayerHeadline::OrdersGoneMore.fill(cx.lang, &[("name", name)]),
         )
     })
 }

@@ -7,7 +7,7 @@ use crate::api::cel::{AuthorizerCheck, AuthorizerDecision};
 use crate::api::rbac::{RbacPolicy, RequestTarget};
 
 use super::super::super::authenticate::{UserClass, UserIdentity};
-use super::super::super::authorize::{AuthzAttributes as Asked, AuthzResource, authorize};
+use super::super::super::authorize::{AuthzAttributes, AuthzResource, authorize};
 use super::super::Attributes;
 
 /// The standard resource verbs. Policies may also check custom verbs, which only a role can grant.
@@ -45,7 +45,7 @@ impl Attributes<'_> {
             }
             (Some(identity), Some(authorizer)) => {
                 let (group, plural) = (check.group.as_str(), check.resource.as_str());
-                let request = Asked {
+                let request = AuthzAttributes {
                     verb,
                     resource: AuthzResource { kind: None, group, plural },
                     subresource: &check.subresource,
