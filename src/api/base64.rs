@@ -23,7 +23,6 @@ pub(crate) fn decode(text: &str) -> Option<Vec<u8>> {
 }
 
 /// Decodes padded text that may have line breaks, as the programs `base64` and `openssl` write it.
-#[must_use]
 pub fn decode_wrapped(text: &str) -> Option<Vec<u8>> {
     decode(&text.replace(['\n', '\r'], ""))
 }

@@ -41,7 +41,6 @@ impl Equivalent<ObjectKey> for KeyRef<'_> {
 impl<'a> KeyRef<'a> {
     /// Returns a lookup key for a map keyed by kind and [`ObjectKey`].
     #[inline]
-    #[must_use]
     pub fn of(self, kind: Kind) -> impl Equivalent<(Kind, ObjectKey)> + std::hash::Hash + use<'a> {
         KindKeyRef(kind, self)
     }

@@ -27,7 +27,6 @@ pub const NODES: Str = arcstr::literal!("system:nodes");
 const NOT_AFTER: &str = ",notAfter=";
 
 /// The user name of a node's kubelet.
-#[must_use]
 pub fn node_user_name(node: &str) -> Str {
     arcstr::format!("system:node:{node}")
 }
@@ -39,7 +38,6 @@ fn subject(user: &str) -> String {
 /// Builds the client certificate request of a node's kubelet.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/certificate/kubelet.go `NewKubeletClientCertificateManager`.
-#[must_use]
 pub fn kubelet_client_csr(node: &str) -> Option<Object> {
     let spec = json!({
         "request": subject(&node_user_name(node)),
@@ -69,7 +67,6 @@ pub fn set_requester(request: &mut Arc<Unstructured>, (user, groups): (&Str, &[S
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/certificates/approver/sarapprove.go `isSelfNodeClientCert`,
 /// pkg/apis/certificates/helpers.go `IsKubeletClientCSR`.
-#[must_use]
 pub fn is_self_node_client_csr(request: &Unstructured) -> bool {
     let text = |pointer: &str| request.at(pointer).and_then(Value::as_str).unwrap_or_default();
     let user = text("/spec/username");
@@ -79,7 +76,6 @@ pub fn is_self_node_client_csr(request: &Unstructured) -> bool {
 }
 
 /// Whether the request has a true condition of type `kind`: `Approved`, `Denied` or `Failed`.
-#[must_use]
 pub fn has_condition(request: &Unstructured, kind: &str) -> bool {
     let conditions = request.at("/status/conditions").and_then(Value::as_array);
     conditions
@@ -89,14 +85,12 @@ pub fn has_condition(request: &Unstructured, kind: &str) -> bool {
 }
 
 /// Returns a certificate for the request that expires at `end`.
-#[must_use]
 pub fn issue_certificate(request: &Unstructured, end: Time) -> String {
     let subject = request.at("/spec/request").and_then(Value::as_str).unwrap_or_default();
     format!("{subject}{NOT_AFTER}{}", end.rfc3339())
 }
 
 /// Returns the expiry time of the issued certificate, or `None` if it is not signed yet.
-#[must_use]
 pub fn certificate_expiry(request: &Unstructured) -> Option<Time> {
     let certificate = request.at("/status/certificate")?.as_str()?;
     Time::parse(certificate.split_once(NOT_AFTER)?.1)

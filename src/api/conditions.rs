@@ -117,7 +117,6 @@ reported_at!(probed, "lastProbeTime");
 
 impl Condition {
     /// Creates a condition without timestamps.
-    #[must_use]
     pub fn new(kind: Str, status: impl Into<ConditionStatus>, reason: Str, message: Str) -> Self {
         Condition {
             kind,
@@ -132,28 +131,24 @@ impl Condition {
 
 impl Conditions {
     /// Whether there are no conditions.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// The condition of type `kind`.
     #[inline]
-    #[must_use]
     pub fn get(&self, kind: &str) -> Option<&Condition> {
         self.0.iter().find(|condition| condition.kind == kind)
     }
 
     /// The status of type `kind`.
     #[inline]
-    #[must_use]
     pub fn status(&self, kind: &str) -> Option<ConditionStatus> {
         self.get(kind).map(|condition| condition.status)
     }
 
     /// Whether the condition `kind` is present and true.
     #[inline]
-    #[must_use]
     pub fn is_true(&self, kind: &str) -> bool {
         self.status(kind) == Some(ConditionStatus::True)
     }

@@ -93,7 +93,6 @@ impl CrossVersionObjectReference {
     ///
     /// Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go
     /// `validateCustomResourceDefinitionSpec`.
-    #[must_use]
     pub fn is_of_no_kind(&self) -> bool {
         let group = self.kind.group();
         let is_built_in = || Kind::ALL.into_iter().any(|kind| kind.group() == group);
@@ -246,7 +245,6 @@ pub struct HorizontalPodAutoscalerStatus {
 
 impl HorizontalPodAutoscalerStatus {
     /// Returns the first resource utilization, as a percentage of the request.
-    #[must_use]
     pub fn utilization(&self) -> Option<i32> {
         let percent =
             |metric: &Value| metric.pointer("/resource/current/averageUtilization")?.as_i64();
@@ -256,7 +254,6 @@ impl HorizontalPodAutoscalerStatus {
 
 impl HorizontalPodAutoscalerSpec {
     /// Whether any metric is available when there are no pods.
-    #[must_use]
     pub fn measures_without_pods(&self) -> bool {
         self.metrics.iter().any(|metric| metric.kind == "Object" || metric.kind == "External")
     }

@@ -100,7 +100,6 @@ macro_rules! kind {
                 [$(Kind::$typed,)* $(Kind::$stored,)*];
 
             /// Returns the kind's names, scope and etcd prefix.
-            #[must_use]
             pub const fn facts(self) -> &'static KindMetadata {
                 match self {
                     $(Kind::$typed => &<crate::api::$typed as Describe>::FACTS,)*
@@ -115,7 +114,6 @@ macro_rules! kind {
             }
 
             /// Returns the column headings for `kubectl get`.
-            #[must_use]
             pub fn columns(self) -> Vec<ColumnHeading> {
                 match self {
                     $(Kind::$typed => printer_columns::headings::<crate::api::$typed>(),)*
@@ -124,7 +122,6 @@ macro_rules! kind {
             }
 
             /// Returns the index in [`Kind::ALL`]. All custom kinds share the index after the last.
-            #[must_use]
             pub const fn index(self) -> usize {
                 let place = match self {
                     $(Kind::$typed => Place::$typed,)*
@@ -146,13 +143,11 @@ impl CustomKind {
     /// Creates a kind from its metadata. Called once for each definition that is read.
     ///
     /// The metadata is leaked so that kinds can be `Copy`. A process has only a few kinds.
-    #[must_use]
     pub fn new(facts: KindMetadata) -> Self {
         CustomKind(Box::leak(Box::new(facts)))
     }
 
     /// Creates a kind from static metadata, for well-known add-ons.
-    #[must_use]
     pub const fn known(facts: &'static KindMetadata) -> Self {
         CustomKind(facts)
     }
@@ -162,7 +157,6 @@ impl CustomKind {
     /// The plural and scope are guessed. Use [`CustomKind::defined`] if they are known.
     /// Source: kubernetes/apimachinery:pkg/api/meta/restmapper.go `UnsafeGuessKindToResource`, except that it
     /// pluralizes Gateway as `gatewaies`.
-    #[must_use]
     pub fn named(api_version: &str, name: &str) -> Self {
         CustomKind::defined(api_version, name, &guessed_plural(name), true)
     }
@@ -170,7 +164,6 @@ impl CustomKind {
     /// Like `named`, for untrusted input. Returns `None` if the kind would exceed the memory limit for
     /// interned kinds.
     #[doc(hidden)]
-    #[must_use]
     pub fn try_named(api_version: &str, name: &str) -> Option<Self> {
         let names = (api_version, name, &*guessed_plural(name), true);
         interned_custom_kinds::can_intern(names)
@@ -178,7 +171,6 @@ impl CustomKind {
     }
 
     /// Creates the kind that a CustomResourceDefinition defines.
-    #[must_use]
     pub fn defined(api_version: &str, name: &str, plural: &str, namespaced: bool) -> Self {
         CustomKind(interned_custom_kinds::intern((api_version, name, plural, namespaced)))
     }
@@ -225,37 +217,31 @@ impl Hash for CustomKind {
 
 impl Kind {
     /// The name in `kind:`.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         self.facts().name
     }
 
     /// The name in paths and in etcd keys.
-    #[must_use]
     pub const fn plural(self) -> &'static str {
         self.facts().plural
     }
 
     /// The value of `apiVersion:`.
-    #[must_use]
     pub const fn api_version(self) -> &'static str {
         self.facts().api_version
     }
 
     /// The API group; empty for the core group.
-    #[must_use]
     pub fn group(self) -> &'static str {
         self.facts().group()
     }
 
     /// Whether the kind is namespaced.
-    #[must_use]
     pub const fn is_namespaced(self) -> bool {
         self.facts().namespaced
     }
 
     /// Resolves a kind by API version and name. Returns a custom kind if there is no such built-in one.
-    #[must_use]
     pub fn in_version(api_version: &str, name: &str) -> Kind {
         let group = api_version.split_once('/').map_or("", |(group, _)| group);
         let known = Kind::ALL

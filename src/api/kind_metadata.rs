@@ -33,7 +33,6 @@ pub struct KindMetadata {
 impl KindMetadata {
     /// The API group; empty for the core group.
     #[inline]
-    #[must_use]
     pub fn group(&self) -> &'static str {
         let end = self.api_version.bytes().position(|byte| byte == b'/');
         &self.api_version[..end.unwrap_or(0)]

@@ -86,13 +86,11 @@ impl SelectorOp {
 
     /// The operator called `name` in the API (`in`, `notin`, `=`, `==`, `!=`, `exists`, `!`,
     /// `gt`, `lt`).
-    #[must_use]
     pub fn named(name: &str) -> Option<SelectorOp> {
         Self::ALL.iter().find(|(_, spelling)| *spelling == name).map(|(op, _)| *op)
     }
 
     /// The name in the API.
-    #[must_use]
     pub fn name(self) -> &'static str {
         Self::ALL.iter().find(|(op, _)| *op == self).map_or("", |(_, spelling)| spelling)
     }
@@ -135,13 +133,11 @@ impl SelectorRequirement {
     }
 
     /// The label key.
-    #[must_use]
     pub fn key(&self) -> &str {
         &self.key
     }
 
     /// The operator.
-    #[must_use]
     pub fn op(&self) -> SelectorOp {
         self.op
     }
@@ -152,7 +148,6 @@ impl SelectorRequirement {
     }
 
     /// Whether `labels` meet the requirement.
-    #[must_use]
     pub fn matches(&self, labels: &Labels) -> bool {
         let value = labels.get(&self.key);
         let listed = value.is_some_and(|value| self.values.contains(value));
@@ -194,19 +189,16 @@ impl fmt::Display for SelectorRequirement {
 
 impl Selector {
     /// A selector of these requirements, in this order.
-    #[must_use]
     pub fn of(requirements: Vec<SelectorRequirement>) -> Self {
         Selector { requirements }
     }
 
     /// Returns the requirements, which are sorted by key if the selector was parsed.
-    #[must_use]
     pub fn requirements(&self) -> &[SelectorRequirement] {
         &self.requirements
     }
 
     /// Whether `labels` are selected.
-    #[must_use]
     pub fn matches(&self, labels: &Labels) -> bool {
         self.requirements.iter().all(|requirement| requirement.matches(labels))
     }

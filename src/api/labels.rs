@@ -57,14 +57,12 @@ impl Labels {
 
     /// Whether the set is empty.
     #[inline]
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
     /// The value of `key`.
     #[inline]
-    #[must_use]
     pub fn get(&self, key: &str) -> Option<&Str> {
         // A linear search is fast: sets are small, and most keys differ in length.
         self.pairs().iter().find(|(name, _)| name == key).map(|(_, value)| value)
@@ -76,7 +74,6 @@ impl Labels {
     }
 
     /// Returns the number of pairs.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.pairs().len()
     }
@@ -101,7 +98,6 @@ impl Labels {
 
     /// Whether every pair of `subset` is in this set (an empty `subset` is in every set).
     #[inline]
-    #[must_use]
     pub fn contains_all(&self, subset: &Labels) -> bool {
         match (&self.0, &subset.0) {
             (Some(pairs), Some(subset)) if Arc::ptr_eq(pairs, subset) => true,
@@ -151,13 +147,11 @@ pub struct LabelRequirement {
 
 impl LabelRequirement {
     /// Whether `labels` meet this requirement.
-    #[must_use]
     pub fn matches(&self, labels: &Labels) -> bool {
         self.matches_value(labels.get(&self.key).map(Str::as_str))
     }
 
     /// Whether a label with `value` (or without any) meets this requirement.
-    #[must_use]
     pub fn matches_value(&self, value: Option<&str>) -> bool {
         let listed = |value: &str| self.values.iter().any(|entry| entry == value);
         let integers = || {
@@ -191,19 +185,16 @@ pub struct LabelSelector {
 
 impl LabelSelector {
     /// A selector of exact pairs.
-    #[must_use]
     pub fn of(match_labels: Labels) -> Self {
         LabelSelector { match_labels, match_expressions: Vec::new() }
     }
 
     /// Whether the selector is empty and so matches everything.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.match_labels.is_empty() && self.match_expressions.is_empty()
     }
 
     /// Whether `labels` are selected.
-    #[must_use]
     pub fn matches(&self, labels: &Labels) -> bool {
         labels.contains_all(&self.match_labels)
             && self.match_expressions.iter().all(|requirement| requirement.matches(labels))

@@ -139,7 +139,6 @@ impl From<OwnerReference> for OwnerJson {
 
 impl ObjectMeta {
     /// Metadata with a name in a namespace.
-    #[must_use]
     pub fn named(namespace: impl Into<Str>, name: impl Into<Str>) -> Self {
         ObjectMeta { name: name.into(), namespace: namespace.into(), ..Default::default() }
     }
@@ -155,21 +154,18 @@ impl ObjectMeta {
 
     /// Returns the object's namespace and name.
     #[inline]
-    #[must_use]
     pub fn key(&self) -> ObjectKey {
         ObjectKey { namespace: self.namespace.clone(), name: self.name.clone() }
     }
 
     /// The owner that manages this object, if there is one.
     #[inline]
-    #[must_use]
     pub fn controller(&self) -> Option<&OwnerReference> {
         self.owner_references.iter().find(|owner| owner.controller)
     }
 
     /// Whether the object is being deleted.
     #[inline]
-    #[must_use]
     pub const fn is_terminating(&self) -> bool {
         self.deletion_timestamp.is_some()
     }
@@ -177,7 +173,6 @@ impl ObjectMeta {
 
 impl ObjectKey {
     /// Creates a key from a namespace and a name.
-    #[must_use]
     pub fn new(namespace: impl Into<Str>, name: impl Into<Str>) -> Self {
         ObjectKey { namespace: namespace.into(), name: name.into() }
     }
@@ -215,7 +210,6 @@ impl fmt::Display for ObjectKey {
 
 impl Uid {
     /// Whether no UID has been assigned.
-    #[must_use]
     pub const fn is_unset(&self) -> bool {
         self.0[0] == 0 && self.0[1] == 0
     }
@@ -228,7 +222,6 @@ impl Uid {
     /// Creates a UID from a number. Zero means unset.
     ///
     /// Simplified: 64 random bits instead of 122.
-    #[must_use]
     pub const fn new(number: u64) -> Self {
         if number == 0 {
             return Uid([0; 2]);
@@ -238,7 +231,6 @@ impl Uid {
     }
 
     /// Returns the number passed to [`Uid::new`], for use in fingerprints.
-    #[must_use]
     pub const fn bits(self) -> u64 {
         self.0[0] >> 16 << 16 | self.0[1] & 0xffff
     }
@@ -280,7 +272,6 @@ impl<'de> Deserialize<'de> for Uid {
 
 impl Time {
     /// Formats the time as RFC 3339, with microseconds like `MicroTime` unless they are zero.
-    #[must_use]
     pub fn rfc3339(self) -> String {
         let nanos = self.0.as_nanos();
         let (secs, micros) = (EPOCH_UNIX_SECS + nanos / 1_000_000_000, nanos / 1_000 % 1_000_000);
@@ -291,7 +282,6 @@ impl Time {
     }
 
     /// The inverse of [`Time::rfc3339`]. Times before the epoch are clamped to it.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Time> {
         let since = Time::unix_nanos(text)?.saturating_sub(EPOCH_UNIX_SECS * NANOS_PER_SEC);
         Some(Time(SimTime::from_nanos(since)))
@@ -302,7 +292,6 @@ impl Time {
     pub const PAST: u64 = 100_000_000;
 
     /// Whether the timestamp represents a time before the run.
-    #[must_use]
     pub const fn is_past(self) -> bool {
         self.0.as_nanos() < Time::PAST
     }
@@ -310,7 +299,6 @@ impl Time {
     /// Parses an RFC 3339 time into Unix nanoseconds. Returns `None` for times before 1970.
     ///
     /// Source: golang/go:src/time/format_rfc3339.go `parseRFC3339`.
-    #[must_use]
     pub fn unix_nanos(text: &str) -> Option<u64> {
         let separators = [(4, b'-'), (7, b'-'), (10, b'T'), (13, b':'), (16, b':')];
         if separators.iter().any(|(at, separator)| text.as_bytes().get(*at) != Some(separator)) {

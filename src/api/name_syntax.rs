@@ -17,25 +17,21 @@ pub const PORT_NAME_LENGTH_MAX: usize = 15;
 pub const SUBDOMAIN_LENGTH_MAX: usize = 253;
 
 /// Whether `text` is a DNS-1123 label: lower-case letters, digits and inner dashes, at most 63.
-#[must_use]
 pub fn is_dns1123_label(text: &str) -> bool {
     text.len() <= LABEL_LENGTH_MAX && has_dns_label_syntax(text)
 }
 
 /// Whether `text` is a DNS-1123 subdomain: labels joined by dots, at most 253 in all.
-#[must_use]
 pub fn is_dns1123_subdomain(text: &str) -> bool {
     text.len() <= SUBDOMAIN_LENGTH_MAX && has_subdomain_syntax(text)
 }
 
 /// Whether `text` is a DNS-1035 label: like a DNS-1123 label, but it begins with a letter.
-#[must_use]
 pub fn is_dns1035_label(text: &str) -> bool {
     is_dns1123_label(text) && text.starts_with(|c: char| c.is_ascii_lowercase())
 }
 
 /// Whether `text` can be the key of a label: `name` or `prefix/name`.
-#[must_use]
 pub fn is_qualified_name(text: &str) -> bool {
     let name = match text.split_once('/') {
         Some((prefix, name)) if is_dns1123_subdomain(prefix) => name,
@@ -46,7 +42,6 @@ pub fn is_qualified_name(text: &str) -> bool {
 }
 
 /// Whether `text` is a valid label value. The empty string is valid.
-#[must_use]
 pub fn is_label_value(text: &str) -> bool {
     text.len() <= LABEL_LENGTH_MAX && has_label_syntax(text)
 }
@@ -63,7 +58,6 @@ pub(super) fn has_label_syntax(text: &str) -> bool {
 /// the preceding character.
 ///
 /// Source: kubernetes/apimachinery:pkg/api/validation/generic.go `maskTrailingDash`.
-#[must_use]
 pub fn mask_trailing_dash(prefix: &str) -> Cow<'_, str> {
     let before = prefix.len().checked_sub(2).and_then(|end| prefix.get(..end));
     match before.filter(|_| prefix.ends_with('-')) {
@@ -74,7 +68,6 @@ pub fn mask_trailing_dash(prefix: &str) -> Cow<'_, str> {
 
 /// Whether `text` can name a port: at most 15 lower-case letters, digits and inner single dashes, one
 /// letter at least.
-#[must_use]
 pub fn is_port_name(text: &str) -> bool {
     text.len() <= PORT_NAME_LENGTH_MAX
         && is_dns1123_label(text)
@@ -85,7 +78,6 @@ pub fn is_port_name(text: &str) -> bool {
 /// Returns the validation errors of a port name.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsValidPortName`.
-#[must_use]
 pub fn port_name_errors(text: &str) -> Vec<String> {
     let valid = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     let too_long = format!("must be no more than {PORT_NAME_LENGTH_MAX} characters");
@@ -106,13 +98,11 @@ pub fn port_name_errors(text: &str) -> Vec<String> {
 }
 
 /// Whether `text` can name a header of an HTTP request.
-#[must_use]
 pub fn is_http_header_name(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
 }
 
 /// Whether `text` can be a key of a ConfigMap or Secret, and so the name of a file.
-#[must_use]
 pub fn is_config_key(text: &str) -> bool {
     let valid = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
     !text.is_empty()
@@ -123,26 +113,22 @@ pub fn is_config_key(text: &str) -> bool {
 }
 
 /// Whether `text` is a percentage: `25%`.
-#[must_use]
 pub fn is_percent(text: &str) -> bool {
     let digits = text.strip_suffix('%').unwrap_or("");
     !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// Whether `text` is a wildcard domain such as `*.example.com`.
-#[must_use]
 pub fn is_wildcard_subdomain(text: &str) -> bool {
     text.strip_prefix("*.").is_some_and(is_dns1123_subdomain)
 }
 
 /// Whether `number` can be a port.
-#[must_use]
 pub fn is_port_number(number: i64) -> bool {
     (1..=65_535).contains(&number)
 }
 
 /// Whether `number` is a valid user or group ID.
-#[must_use]
 pub fn is_user_id(number: i64) -> bool {
     (0..=i64::from(i32::MAX)).contains(&number)
 }
@@ -150,7 +136,6 @@ pub fn is_user_id(number: i64) -> bool {
 /// Returns the validation errors of a label key.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsQualifiedName`.
-#[must_use]
 pub fn label_key_errors(text: &str) -> Vec<String> {
     const NAME: &str = "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')";
     let mut errors = Vec::new();
@@ -187,7 +172,6 @@ pub fn label_key_errors(text: &str) -> Vec<String> {
 /// Returns the validation errors of a DNS-1123 label.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsDNS1123Label`.
-#[must_use]
 pub fn dns1123_label_errors(text: &str) -> Vec<String> {
     let mut errors = Vec::new();
     if text.len() > LABEL_LENGTH_MAX {
@@ -204,7 +188,6 @@ pub fn dns1123_label_errors(text: &str) -> Vec<String> {
 /// Returns the validation errors of a DNS-1123 subdomain.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsDNS1123Subdomain`.
-#[must_use]
 pub fn dns1123_subdomain_errors(text: &str) -> Vec<String> {
     let mut errors = Vec::new();
     if text.len() > SUBDOMAIN_LENGTH_MAX {
@@ -220,7 +203,6 @@ pub fn dns1123_subdomain_errors(text: &str) -> Vec<String> {
 ///
 /// Source: kubernetes/apimachinery:pkg/util/validation/validation.go `IsConfigMapKey`
 /// `hasChDirPrefix`.
-#[must_use]
 pub fn config_key_errors(text: &str) -> Vec<String> {
     let valid = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
     let mut errors = Vec::new();

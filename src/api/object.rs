@@ -102,7 +102,6 @@ macro_rules! object {
         impl Object {
             /// Returns the object's kind.
             #[inline]
-            #[must_use]
             pub fn kind(&self) -> Kind {
                 match self {
                     $(Object::$typed(_) => Kind::$typed,)*
@@ -235,7 +234,6 @@ impl Object {
 
     /// Returns the object's metadata.
     #[inline]
-    #[must_use]
     pub fn meta(&self) -> &ObjectMeta {
         dispatch!(self, obj => &obj.metadata, obj => &obj.metadata)
     }
@@ -247,19 +245,16 @@ impl Object {
 
     /// Returns the object's namespace and name.
     #[inline]
-    #[must_use]
     pub fn key(&self) -> ObjectKey {
         self.meta().key()
     }
 
     /// Downcasts the object to the kind `R`.
-    #[must_use]
     pub fn as_kind<R: Resource>(&self) -> Option<&Arc<R>> {
         R::of(self)
     }
 
     /// Returns the Kubernetes JSON form, including `apiVersion`, `kind` and unsimulated fields.
-    #[must_use]
     pub fn to_json(&self) -> Value {
         let mut json = dispatch!(
             self,
@@ -276,7 +271,6 @@ impl Object {
     }
 
     /// Returns the object's cells for the [`Kind::columns`] at time `now`.
-    #[must_use]
     pub fn cells(&self, now: Time) -> Vec<String> {
         dispatch!(
             self,
@@ -286,7 +280,6 @@ impl Object {
     }
 
     /// About how many bytes the object takes in etcd; see [`Describe::TYPICAL_SIZE`].
-    #[must_use]
     pub fn typical_size(&self) -> usize {
         fn size<R: Describe>(_: &R) -> usize {
             R::TYPICAL_SIZE
@@ -295,13 +288,11 @@ impl Object {
     }
 
     /// Whether both objects point to the same value. A cheap test for "unchanged".
-    #[must_use]
     pub fn same(&self, other: &Object) -> bool {
         std::ptr::eq(self.meta(), other.meta())
     }
 
     /// Returns the status conditions, if the kind has them.
-    #[must_use]
     pub fn conditions(&self) -> Option<&Conditions> {
         dispatch!(self, obj => obj.conditions(), _obj => None)
     }
@@ -312,19 +303,16 @@ impl Object {
     }
 
     /// Returns the pod template, if the kind has one.
-    #[must_use]
     pub fn template(&self) -> Option<&PodTemplateSpec> {
         dispatch!(self, obj => obj.template(), _obj => None)
     }
 
     /// Returns the spec of the pod or pod template.
-    #[must_use]
     pub fn pod_spec(&self) -> Option<&PodSpec> {
         dispatch!(self, obj => obj.pod_spec().map(|(_, spec)| spec), _obj => None)
     }
 
     /// Returns the desired replica count, for kinds with a `scale` subresource.
-    #[must_use]
     pub fn replicas(&self) -> Option<i32> {
         dispatch!(self, obj => obj.replicas(), _obj => None)
     }
@@ -335,7 +323,6 @@ impl Object {
     }
 
     /// See [`Describe::progress`].
-    #[must_use]
     pub fn progress(&self) -> Option<WorkloadProgress> {
         dispatch!(self, obj => obj.progress(), _obj => None)
     }
@@ -371,7 +358,6 @@ impl Object {
     }
 
     /// Whether the specs are equal, including unsimulated fields.
-    #[must_use]
     pub fn same_spec(&self, other: &Object) -> bool {
         let same_rest = || self.meta().rest.get("spec") == other.meta().rest.get("spec");
         dispatch_pair!(

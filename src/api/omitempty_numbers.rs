@@ -36,7 +36,6 @@ fn omitempty_fields(kind: &str) -> impl Iterator<Item = SectionField> {
 }
 
 /// Whether a field of a built-in kind is a number whose absence means zero.
-#[must_use]
 pub fn is_omitted_when_zero(kind: &str, (section, field): (&str, &str)) -> bool {
     omitempty_fields(kind).any(|entry| entry.0 == section && entry.1 == field)
 }

@@ -191,7 +191,6 @@ pub fn selector(selector: &LabelSelector) -> String {
 /// Formats a duration like kubectl's AGE column, with at most two units.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/duration/duration.go, `HumanDuration`.
-#[must_use]
 pub fn human_duration(span: Span) -> String {
     human_seconds(span.as_secs())
 }

@@ -47,27 +47,23 @@ const MAX_UNITS: i128 = i64::MAX as i128;
 
 impl Quantity {
     /// Creates a quantity from thousandths, such as millicores.
-    #[must_use]
     pub fn from_milli(milli: i64) -> Self {
         Quantity { nano: i128::from(milli) * 1_000_000, format: Format::DecimalSI }
     }
 
     /// Creates a quantity from whole units.
-    #[must_use]
     pub fn from_units(units: i64, format: Format) -> Self {
         Quantity { nano: i128::from(units) * NANO, format }
     }
 
     /// The value in units, rounded up.
     #[inline]
-    #[must_use]
     pub fn value(&self) -> i64 {
         self.in_units::<1_000_000_000>().unwrap_or_else(|| self.scaled_value(0))
     }
 
     /// The value in thousandths, rounded up.
     #[inline]
-    #[must_use]
     pub fn milli_value(&self) -> i64 {
         self.in_units::<1_000_000>().unwrap_or_else(|| self.scaled_value(-3))
     }
@@ -79,7 +75,6 @@ impl Quantity {
     }
 
     /// The value in units of `10^scale`, rounded away from zero.
-    #[must_use]
     pub fn scaled_value(&self, scale: i32) -> i64 {
         let value = match u32::try_from(scale + 9) {
             Ok(power) => match 10i128.checked_pow(power) {

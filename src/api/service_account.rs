@@ -33,13 +33,11 @@ impl Describe for ServiceAccount {
 /// Returns a service account's user name: `system:serviceaccount:NAMESPACE:NAME`.
 ///
 /// Source: kubernetes/apiserver:pkg/authentication/serviceaccount/util.go `MakeUsername`.
-#[must_use]
 pub fn user_name(namespace: &str, name: &str) -> Str {
     arcstr::format!("system:serviceaccount:{namespace}:{name}")
 }
 
 /// Returns the user name of the service account of a pod in `namespace`.
-#[must_use]
 pub fn user_of_pods(namespace: &str, spec: &super::PodSpec) -> Str {
     let account = &spec.service_account_name;
     user_name(

@@ -201,7 +201,6 @@ impl Default for ObjectReference {
 
 impl ObjectReference {
     /// Creates a reference to the object with this metadata.
-    #[must_use]
     pub fn to(kind: Kind, meta: &ObjectMeta) -> Self {
         ObjectReference {
             kind,
@@ -212,7 +211,6 @@ impl ObjectReference {
     }
 
     /// Returns the namespace and name of the referenced object.
-    #[must_use]
     pub fn key(&self) -> ObjectKey {
         ObjectKey { namespace: self.namespace.clone(), name: self.name.clone() }
     }

@@ -29,20 +29,17 @@ impl From<Map<String, Value>> for RawFields {
 
 impl RawFields {
     /// Whether there are no fields.
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
     /// Returns the top-level field `name`.
     #[inline]
-    #[must_use]
     pub fn get(&self, name: &str) -> Option<&Value> {
         self.0.as_ref()?.get(name)
     }
 
     /// The value at a JSON pointer: `/spec/replicas`.
-    #[must_use]
     pub fn at(&self, pointer: &str) -> Option<&Value> {
         let fields = self.0.as_ref()?;
         let path = pointer.strip_prefix('/')?;

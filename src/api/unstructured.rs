@@ -40,25 +40,21 @@ pub struct CrdSummary<'a> {
 
 impl CrdSummary<'_> {
     /// Whether this CRD defines `kind`.
-    #[must_use]
     pub fn is_of(&self, kind: Kind) -> bool {
         (self.group, self.name) == (kind.group(), kind.name())
     }
 
     /// The kind in the first version.
-    #[must_use]
     pub fn kind(&self) -> Kind {
         self.kind_in(self.version)
     }
 
     /// The kind in each version that is served.
-    #[must_use]
     pub fn served(&self) -> Vec<Kind> {
         self.served_versions().map(|version| self.kind_in(version)).collect()
     }
 
     /// Whether the CRD serves an API version such as `example.com/v1`.
-    #[must_use]
     pub fn serves(&self, api_version: &str) -> bool {
         let requested = api_version.split_once('/').filter(|(group, _)| *group == self.group);
         requested.is_some_and(|(_, requested)| {
@@ -79,7 +75,6 @@ impl CrdSummary<'_> {
 
 impl Unstructured {
     /// Parses the object as a CRD. Returns `None` for other kinds or if required fields are missing.
-    #[must_use]
     pub fn definition(&self) -> Option<CrdSummary<'_>> {
         let text = |pointer: &str| self.at(pointer).and_then(Value::as_str);
         if self.kind != Kind::CustomResourceDefinition {
@@ -97,7 +92,6 @@ impl Unstructured {
     }
 
     /// The field at a JSON pointer: `/spec/replicas`.
-    #[must_use]
     pub fn at(&self, pointer: &str) -> Option<&Value> {
         self.metadata.rest.at(pointer)
     }

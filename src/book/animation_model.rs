@@ -122,7 +122,6 @@ fn append_sample(segments: &mut Vec<LaneSegment>, at: usize, state: LaneState) {
 }
 
 /// The simulated time of a sample.
-#[must_use]
 pub fn sample_time(spec: &AnimationSpec, sample: usize) -> SimTime {
     let samples = u64::try_from(sample).unwrap_or(u64::MAX);
     to_sim_time(spec.from) + spec.step.0 * samples

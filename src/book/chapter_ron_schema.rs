@@ -268,7 +268,6 @@ pub struct SliderSpec {
 }
 
 /// Parses a chapter's RON file. Each error has a source location.
-#[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Vec<ChapterSpec>> {
     let (mut files, mut diagnostics) =
         (SourceFiles::new(), crate::scenario::diagnostic::Diagnostics::default());

@@ -29,7 +29,6 @@ const REQUIRED_SECTIONS: [(&str, &str); 7] = [
 ];
 
 /// Lists the problems with a chapter's structure. The list is empty for a finished chapter.
-#[must_use]
 pub fn structure_problems(text: &str) -> Vec<String> {
     let body = text.split_once("-->").map_or(text, |(_, body)| body);
     let (mut messages, mut rest) = (Vec::new(), body);

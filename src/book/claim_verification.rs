@@ -39,7 +39,6 @@ impl Sources for PatchedSources<'_> {
 }
 
 /// Runs the scenario in `file` and checks `expectation`, which is in scenario syntax.
-#[must_use]
 pub fn verify_claim(
     file: &str,
     expectation: &str,
@@ -51,7 +50,6 @@ pub fn verify_claim(
 }
 
 /// Verifies several claims in one run and returns the results in order.
-#[must_use]
 pub fn verify_claims(
     file: &str,
     claims: &[&str],

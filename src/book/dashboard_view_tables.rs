@@ -129,7 +129,6 @@ fn render_screen(plan: Plan, at: &str, view: &ViewTableSpec, lang: Lang) -> Opti
 
 /// Extracts the view name from the arguments of the former screenshot directive.
 #[doc(hidden)]
-#[must_use]
 pub fn view_of(args: &[String]) -> &str {
     let option = |name: &str| args.iter().find_map(|word| word.strip_prefix(name));
     option("görünüm=").or_else(|| option("gorunum=")).unwrap_or("map")
@@ -137,14 +136,12 @@ pub fn view_of(args: &[String]) -> &str {
 
 /// Looks up a dashboard view by name.
 #[doc(hidden)]
-#[must_use]
 pub fn view_named(name: &str) -> Option<&'static views::View> {
     VIEWS.iter().find(|entry| entry.id == name)
 }
 
 /// Renders a view as HTML, or returns `None` if the scenario, time or view does not exist.
 #[doc(hidden)]
-#[must_use]
 pub fn figure(file: &str, at: &str, view: &str, sources: &dyn Sources) -> Option<String> {
     let plan = load(&[file], &Overrides::default(), sources).value?;
     let view =

@@ -23,7 +23,6 @@ use super::{figure_html, interactive_widgets, listing_html, listings};
 pub use crate::aliases::directive_expansion::*;
 
 /// Renders a chapter as Markdown for mdBook.
-#[must_use]
 pub fn render_chapter(chapter: &ChapterSource, book: &BookSources) -> String {
     let body = chapter.text.split_once("-->").map_or("", |(_, body)| body);
     let (title, rest) = body.trim_start().split_once('\n').unwrap_or((body, ""));
@@ -83,7 +82,6 @@ fn render_byline(chapter: &ChapterSource, book: &BookSources) -> String {
 }
 
 /// Expands the directives in `text`.
-#[must_use]
 pub fn expand_directives(text: &str, book: &BookSources) -> String {
     expand(text, "", book)
 }
@@ -177,7 +175,6 @@ fn directive_html(directive: &Directive<'_>, file: &str, book: &BookSources) -> 
 }
 
 /// Adds an anchor to every glossary row except the table header.
-#[must_use]
 pub fn add_glossary_anchors(glossary: &str) -> String {
     let add_anchor = |line: &str| match GlossaryEntry::parse(line) {
         Some(entry) => {

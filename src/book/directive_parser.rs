@@ -67,7 +67,6 @@ pub(super) fn unmatched_tags(text: &str) -> Vec<(usize, &str)> {
 /// Splits a chapter into text and directives. An unclosed directive stays text.
 ///
 /// Code blocks are skipped, so that the book can show directives.
-#[must_use]
 pub fn split_chapter(text: &str) -> Vec<ChapterPart<'_>> {
     let mut parts = Vec::new();
     let (mut consumed, mut at) = (0, 0);
@@ -134,7 +133,6 @@ fn in_code_block(before: &str) -> bool {
 }
 
 /// Splits arguments at whitespace outside quotes: `a yer="b c"` becomes `a` and `yer=b c`.
-#[must_use]
 pub fn split_args(args: &str) -> Vec<String> {
     let mut words = vec![String::new()];
     let mut quoted = false;

@@ -24,7 +24,6 @@ type Overlays = BTreeMap<String, TranslationOverlay>;
 
 impl BookSources {
     /// Whether the English edition has a table of contents and must therefore be complete.
-    #[must_use]
     pub fn has_english_edition(&self) -> bool {
         self.root.join(SUMMARY_PATH).is_file()
     }

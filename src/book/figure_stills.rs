@@ -64,7 +64,6 @@ pub(super) type Stills = [Vec<Still>; 2];
 
 impl LiveFigureSpec {
     /// The specification that is embedded in the page.
-    #[must_use]
     pub fn spec(&self) -> FigureSpec {
         FigureSpec {
             scenario: self.run.clone(),
@@ -80,7 +79,6 @@ impl LiveFigureSpec {
     }
 
     /// The figure's initial actions.
-    #[must_use]
     pub fn actions(&self) -> Vec<TimedStep> {
         self.given.iter().map(|step| (self.from.0.as_millis(), step.clone())).collect()
     }

@@ -59,7 +59,6 @@ const NON_PROSE: [(&str, &str, &str); 11] = [
 ];
 
 /// Reports the hard-coded quantities in Turkish text, with their lines.
-#[must_use]
 pub fn find_hardcoded(text: &str) -> Vec<(usize, String)> {
     find_hardcoded_in(Lang::Tr, text)
 }

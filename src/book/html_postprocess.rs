@@ -34,7 +34,6 @@ const ENGLISH_NAMES: &[&str] = &[
 const SKIPPED_ELEMENTS: &[&str] = &["pre", "script", "style", "svg", "title"];
 
 /// Marks the English words between `<main` and its end.
-#[must_use]
 pub fn mark_english_words(page: &str) -> String {
     let Some(start) = page.find("<main") else { return page.to_owned() };
     let end = page.find("</main>").unwrap_or(page.len());
@@ -94,7 +93,6 @@ fn mark_words_in_text(text: &str, out: &mut String) {
 }
 
 /// Lists the current chapter's headings in the table of contents.
-#[must_use]
 pub fn add_headings_to_toc(page: &str) -> String {
     let mut list = String::new();
     for heading in page.split("<h2 id=\"").skip(1) {
@@ -115,7 +113,6 @@ pub fn add_headings_to_toc(page: &str) -> String {
 }
 
 /// The anchor, heading and text of each section of a page, for search excerpts.
-#[must_use]
 pub fn sections(page: &str) -> Vec<[String; 3]> {
     let Some(start) = page.find("<main") else { return Vec::new() };
     let main = &page[start..page.find("<nav class=\"komsu\"").unwrap_or(page.len()).max(start)];

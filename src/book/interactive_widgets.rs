@@ -39,7 +39,6 @@ pub(super) fn open_figure((kind, id): (&str, &str), attributes: &str, title: &st
 }
 
 /// Replaces each `{name}` in `text` with that number.
-#[must_use]
 pub fn fill_numbers(text: &str, numbers: &BTreeMap<String, u64>) -> String {
     fill_numbers_in(Lang::Tr, text, numbers)
 }
@@ -51,7 +50,6 @@ fn fill_numbers_in(lang: Lang, text: &str, numbers: &BTreeMap<String, u64>) -> S
 }
 
 /// Renders an animation with its lanes, controls and captions.
-#[must_use]
 pub fn render_animation(
     spec: &AnimationSpec,
     recording: &RecordedAnimation,
@@ -196,7 +194,6 @@ pub(super) fn parse_prediction(body: &str) -> (String, Vec<String>) {
 }
 
 /// Renders the prediction question that precedes an animation.
-#[must_use]
 pub fn render_prediction(id: &str, body: &str) -> String {
     let (id, (question, options)) = (escape(id), parse_prediction(body));
     let correct = correct_answers(body).first().map(|index| format!(" data-dogru=\"{index}\""));
@@ -216,7 +213,6 @@ pub fn render_prediction(id: &str, body: &str) -> String {
 }
 
 /// Converts `**strong**` and `` `code` `` in a line of Markdown to HTML.
-#[must_use]
 pub fn render_inline(text: &str) -> String {
     let mut out = escape(text);
     for (marker, tag) in [("**", "strong"), ("`", "code")] {
@@ -231,7 +227,6 @@ pub fn render_inline(text: &str) -> String {
 }
 
 /// Renders a table of setting values and their results. A script adds the slider.
-#[must_use]
 pub fn render_slider(slider: &SliderSpec, rows: &[Vec<Option<u64>>]) -> String {
     render_slider_in(Lang::Tr, slider, rows)
 }

@@ -32,7 +32,6 @@ const SELF_LINK: &str = "<a class=\"header\" href=";
 const UNLINKED_HEADINGS: [&str; 3] = ["<h1 id=\"", "<h3 id=\"exercise-", "<h3 id=\"alıştırma-"];
 
 /// Minifies an HTML page.
-#[must_use]
 pub fn minify_html(page: &str) -> String {
     let mut page = UNLINKED_HEADINGS
         .iter()

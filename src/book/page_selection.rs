@@ -13,7 +13,6 @@ pub struct RunCounter(Arc<[AtomicUsize; 2]>);
 
 impl RunCounter {
     /// Returns the numbers of finished and planned runs.
-    #[must_use]
     pub fn read(&self) -> [usize; 2] {
         self.0.each_ref().map(|count| count.load(Ordering::Relaxed))
     }
@@ -47,7 +46,6 @@ impl BookSources {
     }
 
     /// Whether a page, or a chapter's RON file or quiz, is selected for checking.
-    #[must_use]
     pub fn is_selected(&self, file: &str) -> bool {
         let is_match = |page: &String| {
             page == page_name(file)

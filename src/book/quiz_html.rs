@@ -15,7 +15,6 @@ use super::turkish_numbers::{format_number, localize_number};
 pub use crate::aliases::quiz_html::*;
 
 /// Renders a question with its answers. The HTML works without scripts.
-#[must_use]
 pub fn render_question(quiz: &Quiz) -> String {
     render_question_in(Lang::Tr, quiz)
 }

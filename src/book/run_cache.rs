@@ -59,7 +59,6 @@ pub struct RecordedResults {
 
 impl ChapterResults {
     /// Updates a phrase with the named number. Returns `None` if there is no such number.
-    #[must_use]
     pub fn phrase(&self, name: &str, text: &str) -> Option<Result<String, String>> {
         let input =
             self.inputs.get(name).map(|value| update_phrase_in(self.lang, text, *value, true));

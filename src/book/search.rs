@@ -72,7 +72,6 @@ struct SearchIndex {
 }
 
 /// The index of all pages, as JSON.
-#[must_use]
 pub fn index(book: &BookSources) -> String {
     let mut index = SearchIndex { english: book.lang == Lang::En, ..SearchIndex::default() };
     for chapter in &book.chapters {
@@ -216,7 +215,6 @@ fn turkish_lowercase(word: &str) -> String {
 
 /// Scores a query word against an indexed word: 3 if equal, 2 for an inflected form, 1 for the same stem,
 /// otherwise 0.
-#[must_use]
 pub fn match_score(typed: &str, word: &str) -> u32 {
     let folded = fold(typed);
     if folded == typed {
@@ -301,7 +299,6 @@ fn score(page: &IndexedPage, typed: &str) -> u32 {
 }
 
 /// Returns the pages that match a query, best first.
-#[must_use]
 pub fn find(index: &str, query: &str) -> Vec<String> {
     let index: SearchIndex = serde_json::from_str(index).unwrap_or_default();
     let query = &stemmed(query, index.english);

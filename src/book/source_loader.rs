@@ -43,7 +43,6 @@ pub struct ChapterSource {
 
 impl ChapterSource {
     /// The chapter number, without leading zeros.
-    #[must_use]
     pub fn number(&self) -> &str {
         self.front.id.split('-').next().unwrap_or_default().trim_start_matches('0')
     }
@@ -125,7 +124,6 @@ impl Sources for ProjectDirectory<'_> {
 
 impl BookSources {
     /// Reads the book under `root`. Failures are recorded in `faults`.
-    #[must_use]
     pub fn read(root: &Path) -> BookSources {
         let mut book = BookSources { root: root.to_owned(), ..BookSources::default() };
         book.read_pages("book/src");
@@ -199,7 +197,6 @@ impl BookSources {
 
     /// Checks every reference and verifies every claim. Numbers are checked only after the scenarios have
     /// run.
-    #[must_use]
     pub fn check(&self) -> BookCheckReport {
         self.check_with(true)
     }
@@ -234,7 +231,6 @@ impl BookSources {
     }
 
     /// Checks that every quantity in a chapter or its figures comes from a run or states why it does not.
-    #[must_use]
     pub fn check_numbers(&self) -> Vec<BookError> {
         let chapters = self.chapters.iter().map(|chapter| (&chapter.file, &chapter.text, false));
         let stages = self.stage_texts.iter().map(|(file, text)| (file, text, true));
@@ -465,7 +461,6 @@ impl BookSources {
 }
 
 /// The path of the scenario with this short name.
-#[must_use]
 pub fn scenario_file(name: &str) -> String {
     format!("scenarios/{name}.ron")
 }

@@ -20,7 +20,6 @@ pub use crate::aliases::topic_coverage::*;
 pub const ROWS: [(char, u32); 2] = [('A', 163), ('B', 80)];
 
 /// The rows that a page covers, with their lines: A rows from its headings, B rows from its corrections.
-#[must_use]
 pub fn covered_topics(text: &str) -> Vec<(usize, String)> {
     let markers =
         directives(text).filter(|directive| matches!(directive.word, "satir" | "duzeltme"));
@@ -32,7 +31,6 @@ pub fn covered_topics(text: &str) -> Vec<(usize, String)> {
 }
 
 /// Checks that an A row is marked on a heading whose section contains the quote from `rows.ron`.
-#[must_use]
 pub fn check_topic_section(
     id: &str,
     (text, line): (&str, usize),
@@ -58,7 +56,6 @@ pub fn check_topic_section(
 ///
 /// No scenario is run here: `tests/scenarios/main.rs` checks all their expectations and writes
 /// `tests/rows.md`.
-#[must_use]
 pub fn check_topic_runs(rows: &[TopicRow], sources: &dyn Sources) -> Vec<(String, String)> {
     let mut remaining: BTreeSet<String> =
         (1..=ROWS[0].1).map(|number| format!("A{number}")).collect();
@@ -88,7 +85,6 @@ pub fn check_topic_runs(rows: &[TopicRow], sources: &dyn Sources) -> Vec<(String
 }
 
 /// The rows that no page covers. A correction counts only in a chapter.
-#[must_use]
 pub fn uncovered(book: &BookSources) -> Vec<String> {
     let chapters = book.chapters.iter().flat_map(|chapter| covered_topics(&chapter.text));
     let others = book.appendices.iter().flat_map(|page| covered_topics(&page.text));

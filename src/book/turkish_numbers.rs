@@ -120,7 +120,6 @@ fn parse_number_words(text: &str) -> Option<ParsedNumber<'_>> {
 }
 
 /// Formats a value in thousandths with `decimals` decimal places.
-#[must_use]
 pub fn format_number(value: u64, decimals: usize) -> String {
     let unit = match decimals {
         0 => SCALE,
@@ -155,7 +154,6 @@ pub(super) fn localize_number(lang: Lang, number: String) -> String {
 }
 
 /// Formats a value as an integer, or with one decimal place if it is fractional and below 10.
-#[must_use]
 pub fn format_rounded(value: u64) -> String {
     let is_integer = value.is_multiple_of(SCALE) || value >= 10 * SCALE;
     format_number(value, usize::from(!is_integer))

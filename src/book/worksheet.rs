@@ -18,7 +18,6 @@ pub use crate::aliases::worksheet::*;
 const ANSWER_LINE: &str = "<p class=\"cizgi\"></p>";
 
 /// Renders the worksheets of all chapters.
-#[must_use]
 pub fn render_worksheets(book: &BookSources) -> String {
     book.chapters.iter().map(|chapter| render_worksheet(chapter, book)).collect()
 }

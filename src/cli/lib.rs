@@ -75,7 +75,6 @@ use exit_codes::CliExit;
 use output::console::CliScreen;
 
 /// Parses the command line, runs the command and returns its exit code.
-#[must_use]
 pub fn main() -> ExitCode {
     let args: Vec<String> = environment::command_line_args();
     let lang = environment::detect_language(&args);

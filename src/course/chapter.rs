@@ -45,7 +45,6 @@ pub struct FrontMatter {
 
 impl FrontMatter {
     /// The title in the given language.
-    #[must_use]
     pub fn name(&self, lang: Lang) -> &str {
         if lang == Lang::En && !self.en.is_empty() { &self.en } else { &self.title }
     }
@@ -84,7 +83,6 @@ pub use super::markdown_to_blocks::TextBlock as ProseBlock;
 pub use crate::aliases::chapter::*;
 
 /// Parses a chapter. Errors include their line and column.
-#[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Chapter> {
     let mut loader = RonLoader::default();
     let Some((from, to)) = front_matter_range(text) else {
@@ -189,14 +187,12 @@ fn panel_blocks(piece: ChapterPiece) -> Vec<TextBlock> {
 }
 
 /// Loads an embedded chapter.
-#[must_use]
 pub fn chapter(id: &str) -> Option<Loaded<Chapter>> {
     localized_chapter(id, Lang::Tr)
 }
 
 /// Loads an embedded chapter in `lang`, falling back to Turkish.
 #[doc(hidden)]
-#[must_use]
 pub fn localized_chapter(id: &str, lang: Lang) -> Option<Loaded<Chapter>> {
     let (path, text, text_lang) = source(id, lang)?;
     Some(parse(&path, &super::glossary::annotate_for_terminal(text, text_lang)))
@@ -204,7 +200,6 @@ pub fn localized_chapter(id: &str, lang: Lang) -> Option<Loaded<Chapter>> {
 
 /// The path, text and actual language of the best available version of a chapter.
 #[doc(hidden)]
-#[must_use]
 pub fn source(id: &str, lang: Lang) -> Option<(String, &'static str, Lang)> {
     let [turkish, english] = ["", "en/"].map(|folder| format!("book/src/{folder}{id}.md"));
     let original = embedded_assets::text(&turkish)?;

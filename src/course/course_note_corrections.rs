@@ -56,7 +56,6 @@ pub enum ClaimAccuracy {
 }
 
 /// Parses the corrections file.
-#[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Vec<Correction>> {
     ron_loader::from_str(name, text, "corrections")
 }

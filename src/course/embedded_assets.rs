@@ -30,7 +30,6 @@ pub fn set_custom_course(texts: OrderedMap<String, String>) {
 }
 
 /// Whether a file belongs to the custom course.
-#[must_use]
 pub fn is_custom(path: &str) -> bool {
     CUSTOM_COURSE.get().is_some_and(|files| files.contains_key(path))
 }
@@ -40,7 +39,6 @@ fn custom_paths() -> impl Iterator<Item = &'static str> {
 }
 
 /// The text of a file by its path in the repository: `scenarios/…`, `book/src/…`, `book/quizzes/…`.
-#[must_use]
 pub fn text(path: &str) -> Option<&'static str> {
     if let Some(text) = CUSTOM_COURSE.get().and_then(|files| files.get(path)) {
         return Some(text);
@@ -78,19 +76,16 @@ fn find_file(dir: &'static Dir<'static>, path: &str) -> Option<&'static File<'st
 }
 
 /// The sorted paths of all chapters.
-#[must_use]
 pub fn chapters() -> Vec<String> {
     list_paths(&CHAPTERS, "book/src/", ".md", |name| name.starts_with(|c: char| c.is_ascii_digit()))
 }
 
 /// The sorted paths of all quizzes.
-#[must_use]
 pub fn quizzes() -> Vec<String> {
     list_paths(&QUIZZES, "book/quizzes/", ".ron", |_| true)
 }
 
 /// The name and title of each scenario, sorted by name.
-#[must_use]
 pub fn scenarios() -> Vec<(String, String)> {
     let paths = list_paths(&SCENARIOS, "scenarios/", ".ron", |_| true);
     let named = paths.iter().filter_map(|path| {
@@ -121,7 +116,6 @@ fn list_paths(dir: &Dir<'_>, prefix: &str, suffix: &str, include: fn(&str) -> bo
 }
 
 /// The sorted IDs of all exercises.
-#[must_use]
 pub fn exercise_ids() -> Vec<&'static str> {
     let folders = SCENARIOS.get_dir("exercises").map(|dir| dir.dirs().collect::<Vec<_>>());
     let paths = folders.unwrap_or_default();
@@ -135,7 +129,6 @@ pub fn exercise_ids() -> Vec<&'static str> {
 }
 
 /// The path of a file of an exercise.
-#[must_use]
 pub fn path_of(id: &str, file: &str) -> String {
     format!("scenarios/exercises/{id}/{file}")
 }

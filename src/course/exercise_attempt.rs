@@ -24,7 +24,6 @@ pub const FIRST_SEED: u64 = 1;
 pub const MORE_SEEDS: std::ops::RangeInclusive<u64> = 2..=21;
 
 /// A seed range of the same size, derived from the class's secret word.
-#[must_use]
 pub fn class_seeds(class: &str, id: &str) -> std::ops::RangeInclusive<u64> {
     let hash = fnv::hash_64(&format!("{class}\0{id}"));
     let first = MORE_SEEDS.end() + 1 + (hash >> 16);
@@ -56,7 +55,6 @@ pub struct ExerciseAttempt {
 impl ExerciseAttempt {
     /// Whether to grade with more seeds. False for answers, for a file that removed the exercise's required
     /// parts, and for a journal, whose pod names depend on the seed.
-    #[must_use]
     pub fn wants_seeds(&self) -> bool {
         let breaks_keep = |line: &CheckResult| !line.held && line.name.starts_with("keep.");
         let is_journal = self.runs.iter().any(|run| run.file.ends_with(incident_journal::FILE));
@@ -67,7 +65,6 @@ impl ExerciseAttempt {
 }
 
 /// The seed of the first verdict. `None` for questions, which use their scenario's seed.
-#[must_use]
 pub fn first_seed(exercise: &Exercise) -> Option<u64> {
     (!exercise.kind.answers()).then_some(FIRST_SEED)
 }

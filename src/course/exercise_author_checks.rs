@@ -38,7 +38,6 @@ const MAX_TASK_LINES: usize = 12;
 const MAX_TASK_COLUMNS: usize = 80;
 
 /// Returns all problems in the given exercises, each prefixed with the exercise ID.
-#[must_use]
 pub fn verify(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
     let mut errors = Vec::new();
     let mut ids_by_checks: OrderedMap<String, &str> = OrderedMap::new();
@@ -71,7 +70,6 @@ pub fn verify(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
 }
 
 /// Returns the parse errors in the lessons and quizzes of a custom course.
-#[must_use]
 pub fn verify_custom_lessons(lang: Lang) -> Vec<String> {
     let custom = |paths: Vec<String>| {
         let paths = paths.into_iter().filter(|path| embedded_assets::is_custom(path));
@@ -342,7 +340,6 @@ fn check_steps_required(exercise: &Exercise, work: &Submission, lang: Lang) -> O
 
 /// The legacy entry point that calls [`verify`] on every exercise.
 #[doc(hidden)]
-#[must_use]
 pub fn verify_all(seeds: u64, lang: Lang) -> Vec<String> {
     verify(&embedded_assets::exercise_ids(), seeds, lang)
 }

@@ -24,26 +24,22 @@ const LEGACY_ANSWER_FILE: &str = "scenario.ron";
 
 impl Exercise {
     /// Whether the scenario is hidden from the learner.
-    #[must_use]
     pub fn has_hidden_scenario(&self) -> bool {
         !self.files.is_empty() || self.incident.is_some()
     }
 
     /// Whether a learner's solution must pass further seeds. Answers are about one run, and a
     /// journal names the pods of one run.
-    #[must_use]
     pub fn needs_more_seeds(&self) -> bool {
         !self.kind.answers() && self.incident.is_none()
     }
 
     /// The paths of the files that the learner edits, relative to the working directory.
-    #[must_use]
     pub fn learner_paths(&self) -> Vec<String> {
         self.learner_file_names().iter().map(|name| workspace_path(self, name)).collect()
     }
 
     /// The learner's files, plus the 0.1.0 answer file if the exercise now uses manifests.
-    #[must_use]
     pub fn watched_files(&self) -> Vec<String> {
         self.learner_paths().into_iter().chain(self.legacy_answer_path()).collect()
     }
@@ -89,7 +85,6 @@ impl Exercise {
     }
 
     /// The path and contents of every file that the learner gets except the task, editable files first.
-    #[must_use]
     pub fn handouts(&self) -> Vec<(String, String)> {
         let mut texts = self.reference_texts(false);
         if self.incident.is_some() {
@@ -103,7 +98,6 @@ impl Exercise {
     }
 
     /// The reference solution, formatted for display.
-    #[must_use]
     pub fn solution_text(&self) -> String {
         let texts = self.reference_texts(true);
         if !self.has_hidden_scenario() {
@@ -116,7 +110,6 @@ impl Exercise {
     }
 
     /// The files to grade. A 0.1.0 answer is used until a manifest is edited.
-    #[must_use]
     pub fn graded_files(&self, disk: &dyn Sources) -> Vec<String> {
         let paths = self.learner_paths();
         let Some(old) = self.legacy_answer_path() else { return paths };
@@ -133,7 +126,6 @@ impl Exercise {
     }
 
     /// If the directory contains a 0.1.0 answer, a notice about which format is graded.
-    #[must_use]
     pub fn legacy_format_notice(&self, disk: &dyn Sources) -> Option<String> {
         let old = self.legacy_answer_path().filter(|old| disk.read(old).is_ok())?;
         let counts = self.graded_files(disk).contains(&old);
@@ -143,14 +135,12 @@ impl Exercise {
     }
 
     /// The concatenated contents of the graded files.
-    #[must_use]
     pub fn learner_text(&self, disk: &dyn Sources) -> String {
         let texts = self.graded_files(disk).into_iter().filter_map(|name| disk.read(&name).ok());
         texts.collect::<Vec<_>>().join("\n")
     }
 
     /// Whether `text` equals one or all of the starter files, in either language.
-    #[must_use]
     pub fn is_starter_text(&self, text: &str) -> bool {
         let text = without_comments(text);
         if self.incident.is_some() {

@@ -67,7 +67,6 @@ pub enum RevisionStatus {
 
 impl RevisionStatus {
     /// Determines the status from the learner's exercise directory.
-    #[must_use]
     pub fn from_workspace(exercise: &Exercise, disk: &dyn Sources) -> RevisionStatus {
         let compare = |recorded: &str| {
             if recorded.trim() == fingerprint(exercise) {
@@ -119,7 +118,6 @@ impl RevisionStatus {
     }
 
     /// The notice to show the learner, or `None` for the current revision.
-    #[must_use]
     pub fn notice(self) -> Option<Compatibility> {
         match self {
             RevisionStatus::Current => None,
@@ -131,7 +129,6 @@ impl RevisionStatus {
 
     /// Whether to record the verdict in the progress. Failures that an exercise change may have caused are
     /// not recorded.
-    #[must_use]
     pub fn counts(self, verdict: &GradeReport) -> bool {
         self == RevisionStatus::Current || verdict.passed()
     }
@@ -152,13 +149,11 @@ impl RevisionStatus {
 }
 
 /// The path of a file in the learner's folder of an exercise.
-#[must_use]
 pub fn workspace_path(exercise: &Exercise, file: &str) -> String {
     format!("{}/{}/{file}", embedded_assets::WORKSPACE_DIR, exercise.id)
 }
 
 /// Whether a text holds the current task, in either language. The learner may have added notes.
-#[must_use]
 pub fn is_current_task(exercise: &Exercise, text: &str) -> bool {
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     let files = ["text.md", "text.en.md"].iter();
@@ -173,7 +168,6 @@ pub fn is_current_task(exercise: &Exercise, text: &str) -> bool {
 /// manifests. Ignores prose, comments and formatting.
 ///
 /// Invariant: fingerprints are stored in learners' directories, so the algorithm must never change.
-#[must_use]
 pub fn fingerprint(exercise: &Exercise) -> String {
     let path = |file: &str| embedded_assets::path_of(&exercise.id, file);
     let mut text = String::new();

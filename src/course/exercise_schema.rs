@@ -41,13 +41,11 @@ pub enum ExerciseKind {
 
 impl ExerciseKind {
     /// Whether the learner edits an answer file rather than a scenario.
-    #[must_use]
     pub fn answers(self) -> bool {
         matches!(self, ExerciseKind::T | ExerciseKind::B)
     }
 
     /// The name of the file that the learner edits.
-    #[must_use]
     pub fn file(self) -> &'static str {
         if self.answers() { "answer.ron" } else { "scenario.ron" }
     }
@@ -86,7 +84,6 @@ pub enum ScenarioPart {
 
 impl ScenarioPart {
     /// The keyword used in exercise files.
-    #[must_use]
     pub fn word(self) -> &'static str {
         match self {
             ScenarioPart::Steps => "steps",
@@ -222,7 +219,6 @@ pub struct BilingualText {
 
 impl BilingualText {
     /// Returns the text in `lang`, falling back to Turkish.
-    #[must_use]
     pub fn text(&self, lang: Lang) -> &str {
         match lang {
             Lang::En if !self.en.is_empty() => &self.en,
@@ -353,7 +349,6 @@ pub enum Tolerance {
 
 impl Tolerance {
     /// The allowed absolute deviation from the correct value `truth`.
-    #[must_use]
     pub fn room(self, truth: f64) -> f64 {
         match self {
             Tolerance::Exact => 0.0,
@@ -401,20 +396,17 @@ pub struct MisconceptionCondition {
 
 impl Exercise {
     /// The name of a check, or its 1-based position if unnamed.
-    #[must_use]
     pub fn check_name(&self, number: usize) -> String {
         let name = self.checks.get(number).and_then(|check| check.name.clone());
         name.unwrap_or_else(|| (number + 1).to_string())
     }
 
     /// The path of the file that the learner edits, relative to the working directory.
-    #[must_use]
     pub fn desk_file(&self) -> String {
         self.learner_paths().into_iter().next().unwrap_or_default()
     }
 
     /// The task as blocks of text.
-    #[must_use]
     pub fn blocks(&self) -> Vec<markdown_to_blocks::TextBlock> {
         // In Turkish `60.` is an ordinal; no task is a numbered list.
         let lines = self.text().lines().map(|line| {
@@ -431,7 +423,6 @@ impl Exercise {
     }
 
     /// The task.
-    #[must_use]
     pub fn text(&self) -> &'static str {
         let file = |name: &str| embedded_assets::text(&embedded_assets::path_of(&self.id, name));
         let translation = if self.lang == Lang::En { file("text.en.md") } else { None };
@@ -439,13 +430,11 @@ impl Exercise {
     }
 
     /// The contents of the starter file.
-    #[must_use]
     pub fn start_text(&self) -> String {
         self.handouts().into_iter().next().map(|(_, text)| text).unwrap_or_default()
     }
 
     /// Translates the titles and notes of an embedded file into the exercise's language.
-    #[must_use]
     pub fn worded(&self, text: &str) -> String {
         // Longer texts first: one may be a part of another.
         let mut texts: Vec<_> = self.start.iter().collect();
@@ -458,19 +447,16 @@ impl Exercise {
 }
 
 /// Reads an `exercise.ron`.
-#[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Exercise> {
     ron_loader::from_str(name, text, "exercise")
 }
 
 /// Loads an embedded exercise. Returns `None` for an unknown ID.
-#[must_use]
 pub fn exercise(id: &str) -> Option<Loaded<Exercise>> {
     localized_exercise(id, Lang::Tr)
 }
 
 /// Loads an embedded exercise with its texts in `lang`.
-#[must_use]
 pub fn localized_exercise(id: &str, lang: Lang) -> Option<Loaded<Exercise>> {
     let path = embedded_assets::path_of(id, "exercise.ron");
     let mut loaded = parse(&path, embedded_assets::text(&path)?);

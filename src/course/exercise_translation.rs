@@ -42,7 +42,6 @@ pub struct EnglishTranslation {
 }
 
 /// Loads the English translation of an exercise, if there is one.
-#[must_use]
 pub fn load_english(id: &str) -> Option<Loaded<EnglishTranslation>> {
     let path = embedded_assets::path_of(id, "en.ron");
     Some(ron_loader::from_str(&path, embedded_assets::text(&path)?, "english"))
@@ -111,14 +110,12 @@ impl Exercise {
     }
 
     /// The name of a question in the exercise's language.
-    #[must_use]
     pub fn shown_name<'e>(&'e self, name: &'e str) -> &'e str {
         let english = self.english_names.get(name).filter(|_| self.lang == Lang::En);
         english.map_or(name, String::as_str)
     }
 
     /// The name of a question in this answer file, which may be in the other language.
-    #[must_use]
     pub fn name_in<'e>(&'e self, name: &'e str, file: &str) -> &'e str {
         let english =
             self.english_names.get(name).filter(|alias| find_field(file, alias).is_some());
@@ -126,7 +123,6 @@ impl Exercise {
     }
 
     /// Translates the question names in an answer file into the exercise's language.
-    #[must_use]
     pub fn with_own_names(&self, file: &str) -> String {
         let mut file = file.to_owned();
         for name in self.english_names.keys() {

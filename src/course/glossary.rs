@@ -20,7 +20,6 @@ pub struct GlossaryEntry<'t> {
 
 impl<'t> GlossaryEntry<'t> {
     /// Returns `None` for the table header and for lines that are not rows.
-    #[must_use]
     pub fn parse(line: &'t str) -> Option<GlossaryEntry<'t>> {
         let mut cells = line.strip_prefix("| ")?.split('|').map(str::trim);
         let (english, turkish, meaning) = (cells.next()?, cells.next()?, cells.next()?);
@@ -29,7 +28,6 @@ impl<'t> GlossaryEntry<'t> {
     }
 
     /// The anchor of this entry in the glossary page.
-    #[must_use]
     pub fn id(&self) -> String {
         format!("t-{}", fold(self.english).replace(|ch: char| !ch.is_ascii_alphanumeric(), "-"))
     }
@@ -50,7 +48,6 @@ pub struct Glossary<'t> {
 
 impl<'t> Glossary<'t> {
     /// The glossary in a page of Markdown, for chapters that are written in `lang`.
-    #[must_use]
     pub fn parse(page: &'t str, lang: Lang) -> Self {
         let rows = page
             .lines()
@@ -60,7 +57,6 @@ impl<'t> Glossary<'t> {
     }
 
     /// The row of a term in any of its forms: `sahibi` means `sahip`, and `kesinleşir` `kesinleştirmek`.
-    #[must_use]
     pub fn find(&self, word: &str) -> Option<GlossaryEntry<'t>> {
         let query = fold(word);
         let candidates =
@@ -81,7 +77,6 @@ impl<'t> Glossary<'t> {
 
     /// Inserts the English term, wrapped in `before` and `after`, after the first use of each Turkish term
     /// and its suffix. English chapters are unchanged.
-    #[must_use]
     pub fn with_english_terms(&self, text: &str, (before, after): (&str, &str)) -> String {
         let (mut out, mut copied, mut annotated) = (String::new(), 0, OrderedSet::new());
         for start in term_offsets(text).filter(|_| self.lang == Lang::Tr) {

@@ -78,7 +78,6 @@ pub struct GradeReport {
 
 impl GradeReport {
     /// Whether every question is answered and every check passed.
-    #[must_use]
     pub fn passed(&self) -> bool {
         self.open.is_empty() && self.lines.iter().all(|line| line.held) && !self.lines.is_empty()
     }
@@ -100,7 +99,6 @@ impl GradeReport {
     }
 
     /// Explains why the solution worked: the solution-specific passages, then the general one.
-    #[must_use]
     pub fn why(&self, exercise: &Exercise, lang: Lang) -> String {
         let passages = self.did.iter().map(String::as_str).chain([exercise.debrief.why.text(lang)]);
         passages.collect::<Vec<_>>().join(" ")
@@ -108,7 +106,6 @@ impl GradeReport {
 }
 
 /// Reads the learner's file.
-#[must_use]
 pub fn load_submission(
     exercise: &Exercise,
     name: &str,
@@ -139,7 +136,6 @@ pub(super) fn load_scenario(name: &str, sources: &dyn Sources) -> Loaded<Submiss
 
 /// Loads an embedded exercise file. `start` and `solution` select the whole file set; a manifest or script
 /// replaces the learner's first file.
-#[must_use]
 pub fn load_embedded(exercise: &Exercise, file: &str) -> Loaded<Submission> {
     let is_whole = matches!(file, "start" | "solution");
     if !exercise.has_hidden_scenario() || file.ends_with(".ron") {
@@ -389,7 +385,6 @@ pub(super) fn to_check_result(
 }
 
 /// Formats a simulation time for `lang`.
-#[must_use]
 pub fn format_time(at: SimTime, lang: Lang) -> String {
     number_format::timestamp(lang, at)
 }

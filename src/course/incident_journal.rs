@@ -54,7 +54,6 @@ fn one_minute() -> Duration {
 
 impl Incident {
     /// The moment at which the learner gets the cluster.
-    #[must_use]
     pub fn opening(&self) -> SimTime {
         SimTime::ZERO + self.opens.0
     }
@@ -183,20 +182,17 @@ impl JournalParser<'_> {
 }
 
 /// Splits a line that ends with `<<EOF` into the command and the delimiter.
-#[must_use]
 pub fn split_heredoc(line: &str) -> Option<(&str, &str)> {
     let (command, end) = line.rsplit_once("<<")?;
     let end = end.trim().trim_matches(['\'', '"']);
     (!end.is_empty() && end.chars().all(char::is_alphanumeric)).then_some((command, end))
 }
 
-#[must_use]
 pub fn time_limit_message(lang: Lang) -> String {
     GradingMessage::TooLate.fill(lang, &[("most", MAX_TIME.since(SimTime::ZERO).to_string())])
 }
 
 /// The argument of `sleep`: seconds, or a duration with its unit.
-#[must_use]
 pub fn parse_sleep_duration(word: &str) -> Option<Span> {
     let word = word.trim();
     let span = word.parse::<Span>().or_else(|_| format!("{word}s").parse()).ok()?;
@@ -205,7 +201,6 @@ pub fn parse_sleep_duration(word: &str) -> Option<Span> {
 }
 
 /// The plan for an interactive session up to `until`, without anything that reveals the cause.
-#[must_use]
 pub fn live_plan(plan: &Plan, until: SimTime) -> Plan {
     let mut plan = plan.clone().with_expectations([]);
     (plan.until, plan.seed) = (until.min(MAX_TIME), super::exercise_attempt::FIRST_SEED);
@@ -215,7 +210,6 @@ pub fn live_plan(plan: &Plan, until: SimTime) -> Plan {
 }
 
 /// A journal without its last line, if that only sets the clock.
-#[must_use]
 pub fn without_clock(journal: &str) -> &str {
     let text = journal.trim_end();
     let parts = text.rsplit_once('\n').filter(|(_, last)| last.starts_with("at "));
@@ -223,7 +217,6 @@ pub fn without_clock(journal: &str) -> &str {
 }
 
 /// Appends the API requests in `actions` to a journal and advances its time from `clock` to `now`.
-#[must_use]
 pub fn append_requests<'a>(
     journal: &str,
     command: &str,

@@ -27,7 +27,6 @@ pub enum LearnerAnswer {
 
 impl LearnerAnswer {
     /// Formats the answer for display.
-    #[must_use]
     pub fn shown(&self) -> String {
         match self {
             LearnerAnswer::Hole => "?".to_owned(),
@@ -38,7 +37,6 @@ impl LearnerAnswer {
     }
 
     /// Whether the answer equals `text`, ignoring case and diacritics.
-    #[must_use]
     pub fn is(&self, text: &str) -> bool {
         fold(self.shown().trim()) == fold(text.trim())
     }
@@ -48,7 +46,6 @@ impl LearnerAnswer {
 pub type LearnerAnswers = OrderedMap<String, LearnerAnswer>;
 
 /// Reads an answer file.
-#[must_use]
 pub fn load(name: &str, sources: &dyn Sources) -> Loaded<LearnerAnswers> {
     let mut reading = RonLoader::default();
     let tree = reading.read_file(name, sources).and_then(|id| reading.parse_tree(id));

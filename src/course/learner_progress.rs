@@ -44,7 +44,6 @@ impl ExerciseState {
         [ExerciseState::New, ExerciseState::Tried, ExerciseState::Done, ExerciseState::Skipped];
 
     /// The keyword used in the progress file.
-    #[must_use]
     pub fn word(self) -> &'static str {
         match self {
             ExerciseState::New => "new",
@@ -178,13 +177,11 @@ impl LearnerProgress {
     }
 
     /// The completion state of an exercise.
-    #[must_use]
     pub fn state(&self, id: &str) -> ExerciseState {
         self.exercises.get(id).map_or(ExerciseState::New, |record| record.state)
     }
 
     /// The text of the file.
-    #[must_use]
     pub fn to_text(&self) -> String {
         // Writing to a String cannot fail; the results are dropped on purpose here.
         let mut out = format!("(\n    version: {VERSION},\n");
@@ -221,7 +218,6 @@ pub(super) fn quoted(text: &str) -> String {
 }
 
 /// Parses the progress file. Invalid content is reported as an error.
-#[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<LearnerProgress> {
     let mut reading = RonLoader::default();
     let id = reading.add(name, text);
@@ -305,7 +301,6 @@ pub(super) fn parse_field(
 }
 
 /// The FNV-1a hash of a text, used to recognize a solution.
-#[must_use]
 pub fn fingerprint(text: &str) -> String {
     format!("{:016x}", fnv::hash_64(text))
 }

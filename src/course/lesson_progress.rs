@@ -24,7 +24,6 @@ pub enum AnswerOutcome {
 
 impl AnswerOutcome {
     /// The outcome of an answer.
-    #[must_use]
     pub fn of(is_right: bool) -> AnswerOutcome {
         if is_right { AnswerOutcome::Right } else { AnswerOutcome::Wrong }
     }
@@ -103,7 +102,6 @@ impl LessonProgress {
     }
 
     /// The text of the file.
-    #[must_use]
     pub fn to_text(&self) -> String {
         fn format_map<T>(all: &OrderedMap<String, T>, value: impl Fn(&T) -> String) -> String {
             let pairs = all.iter().map(|(key, entry)| format!("{}: {}", quoted(key), value(entry)));
@@ -134,7 +132,6 @@ impl LessonProgress {
     }
 
     /// Reads the file; none if it is damaged or of another format version.
-    #[must_use]
     pub fn parse(text: &str) -> Option<LessonProgress> {
         let mut reading = RonLoader::default();
         let file = reading.add("", text);

@@ -99,7 +99,6 @@ pub struct CommandsStep {
 
 impl Lesson {
     /// The last manifest called `name` among the first `shown`, or else a later one.
-    #[must_use]
     pub fn manifest(&self, name: &str, shown: usize) -> Option<&str> {
         let name = name.strip_prefix("./").unwrap_or(name);
         let (before, after) = self.manifests.split_at(shown.min(self.manifests.len()));
@@ -111,7 +110,6 @@ impl Lesson {
 /// The lesson of a chapter; none if there is no such chapter.
 ///
 /// Errors: the chapter or its quiz cannot be parsed.
-#[must_use]
 pub fn load_lesson(id: &str, lang: Lang) -> Option<Result<Lesson, String>> {
     let (path, text, text_lang) = source(id, lang)?;
     let loaded = parse(&path, text);
@@ -127,7 +125,6 @@ pub fn load_lesson(id: &str, lang: Lang) -> Option<Result<Lesson, String>> {
 }
 
 /// The names of a chapter's predictions.
-#[must_use]
 pub fn prediction_names(id: &str) -> Vec<String> {
     let text = source(id, Lang::Tr).map_or("", |(_, text, _)| text);
     let name =

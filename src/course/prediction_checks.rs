@@ -55,7 +55,6 @@ pub(super) fn grade_answers(
 
 /// Sorts the items of an ordering question by reversed spelling, so that their position gives no hint. Items
 /// with a common prefix are usually related.
-#[must_use]
 pub fn shuffled_options(right: &[String]) -> Vec<String> {
     let mut offered = right.to_vec();
     offered.sort_by_key(|word| fold(word).chars().rev().collect::<String>());

@@ -24,7 +24,6 @@ pub struct RecoveredProgress {
 }
 
 /// Recovers records from arbitrary bytes. A newer format version yields no records.
-#[must_use]
 pub fn recover(name: &str, bytes: &[u8]) -> RecoveredProgress {
     let text = String::from_utf8_lossy(bytes);
     if NewerFormatVersion::from_text(&text, VERSION).is_some() {

@@ -75,7 +75,6 @@ pub struct NumericAnswer {
 impl QuizKind {
     /// Whether `answer` is correct. It is a number, or a comma-separated list of words or 1-based option
     /// numbers.
-    #[must_use]
     pub fn is_right(&self, answer: &str) -> bool {
         let parts: Vec<String> = answer.split(',').map(|part| fold(part.trim())).collect();
         match self {
@@ -106,7 +105,6 @@ impl QuizKind {
 #[doc(hidden)]
 impl Quiz {
     /// The options to choose from or to order, in display order.
-    #[must_use]
     pub fn options(&self) -> Vec<String> {
         match &self.kind {
             QuizKind::Choice(choice) => {
@@ -122,7 +120,6 @@ impl Quiz {
     }
 
     /// Whether `answer` is correct. In an ordering question, numbers refer to the displayed options.
-    #[must_use]
     pub fn accepts(&self, answer: &str) -> bool {
         let QuizKind::Order(_) = &self.kind else { return self.kind.is_right(answer) };
         let options = self.options();
@@ -135,7 +132,6 @@ impl Quiz {
     }
 
     /// The notes on the wrong options of an answer.
-    #[must_use]
     pub fn notes(&self, answer: &str) -> Vec<&str> {
         let QuizKind::Choice(choice) = &self.kind else { return Vec::new() };
         let chosen = answer.split(',').filter_map(|part| part.trim().parse::<usize>().ok());
@@ -145,7 +141,6 @@ impl Quiz {
     }
 
     /// The right answer in words.
-    #[must_use]
     pub fn solution(&self, lang: Lang) -> String {
         match &self.kind {
             QuizKind::Choice(choice) => {
@@ -163,19 +158,16 @@ impl Quiz {
 }
 
 /// Reads a quiz file.
-#[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Vec<Quiz>> {
     ron_loader::from_str(name, text, "quiz")
 }
 
 /// The questions of a chapter, by the number at the beginning of its id.
-#[must_use]
 pub fn of_chapter(id: &str) -> Option<Loaded<Vec<Quiz>>> {
     localized_quiz(id, Lang::Tr)
 }
 
 /// Loads the questions of a chapter in `lang`.
-#[must_use]
 pub fn localized_quiz(id: &str, lang: Lang) -> Option<Loaded<Vec<Quiz>>> {
     let number = id.split('-').next().unwrap_or(id);
     let [turkish, english] = ["", "en/"].map(|folder| format!("book/quizzes/{folder}{number}.ron"));

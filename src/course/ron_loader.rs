@@ -90,7 +90,6 @@ pub(super) fn from_str<T: DeserializeOwned>(name: &str, text: &str, root: &str) 
 }
 
 /// Renders the errors in `loaded` as human-readable text.
-#[must_use]
 pub fn errors<T>(loaded: &Loaded<T>, lang: crate::texts::Lang) -> String {
     let failures: Vec<Diagnostic> = loaded
         .diagnostics

@@ -24,14 +24,12 @@ fn load_table(path: &str) -> OrderedMap<String, String> {
 }
 
 /// English bookmark names, keyed by the Turkish name.
-#[must_use]
 pub fn bookmark_names() -> OrderedMap<String, String> {
     load_table("scenarios/en/bookmarks.ron")
 }
 
 impl ScenarioTranslations {
     /// Loads the translations for `lang`. Empty for Turkish, the scenarios' source language.
-    #[must_use]
     pub fn of(lang: Lang) -> ScenarioTranslations {
         let texts = match lang {
             Lang::Tr => OrderedMap::new(),
@@ -41,7 +39,6 @@ impl ScenarioTranslations {
     }
 
     /// Looks up a translation, ignoring differences in whitespace.
-    #[must_use]
     pub fn said(&self, text: &str) -> Option<&str> {
         if self.texts.is_empty() {
             return None;

@@ -29,7 +29,6 @@ pub struct TopicRow {
 }
 
 /// Parses the topic table.
-#[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Vec<TopicRow>> {
     ron_loader::from_str(name, text, "rows")
 }

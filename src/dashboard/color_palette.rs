@@ -101,7 +101,6 @@ impl Palette {
     }
 
     /// Returns the RGB colour for `tint`.
-    #[must_use]
     pub fn colour(&self, tint: Tint) -> Color {
         let [_, red, green, blue] = self.rgb[tint as usize].to_be_bytes();
         Color::Rgb(red, green, blue)

@@ -219,7 +219,6 @@ pub(super) const OVERRIDABLE_DEFAULTS: &[Command] =
     &[Command::Kubectl, Command::Language, Command::Skip, Command::Layer];
 
 /// Returns the binding of a command, or `None` for a view.
-#[must_use]
 pub fn binding_of(command: Command) -> Option<&'static KeyBinding> {
     BINDINGS.iter().find(|binding| binding.command == command)
 }
@@ -231,7 +230,6 @@ const LEGACY_NAMES: &[(LocalizedText, Command)] = &[
 ];
 
 /// Finds a binding by its palette name or key bar label, in either language.
-#[must_use]
 pub fn find_binding_by_name(word: &str) -> Option<&'static KeyBinding> {
     let query = fold(word.trim());
     let matches = |name: &LocalizedText| fold(name.tr) == query || fold(name.en) == query;

@@ -39,7 +39,6 @@ impl Keymap {
     }
 
     /// The keys bound to `command`. Empty for a view, whose key is fixed.
-    #[must_use]
     pub fn keys(&self, command: Command) -> &[KeyPress] {
         match self.overrides.get(&command) {
             Some(keys) => keys,
@@ -48,7 +47,6 @@ impl Keymap {
     }
 
     /// The command bound to a key press.
-    #[must_use]
     pub fn command_of(&self, press: KeyPress) -> Option<Command> {
         let press = press.plain();
         let is_bound = |command: &Command| self.keys(*command).contains(&press);
@@ -57,14 +55,12 @@ impl Keymap {
     }
 
     /// The command's keys formatted for display. Empty if it is unbound.
-    #[must_use]
     pub fn shown(&self, command: Command) -> String {
         let keys: Vec<String> = self.keys(command).iter().map(KeyPress::to_string).collect();
         keys.join(" ")
     }
 
     /// The command's primary key, if any. With `ascii`, prefers a key that has an ASCII label.
-    #[must_use]
     pub fn first(&self, command: Command, ascii: bool) -> Option<KeyPress> {
         let keys = self.keys(command);
         let plain = keys.iter().find(|key| ascii && key.to_string().is_ascii());
@@ -72,7 +68,6 @@ impl Keymap {
     }
 
     /// The command's label for the key bar, with forward and back keys combined. `None` if it is unbound.
-    #[must_use]
     pub fn on_bar(&self, command: Command, ascii: bool) -> Option<String> {
         let forward = self.first(command, ascii)?;
         let steps = [(Command::Forward, Command::Back), (Command::NextFact, Command::PreviousFact)];
@@ -86,7 +81,6 @@ impl Keymap {
 }
 
 /// Returns the index of the view that a key opens.
-#[must_use]
 pub fn view_for_key(press: KeyPress) -> Option<usize> {
     VIEWS.iter().position(|view| view.key.map(KeyPress::letter) == Some(press))
 }
@@ -102,13 +96,11 @@ pub struct MessageFormatter<'k> {
 
 impl MessageFormatter<'_> {
     /// Formats a message that has only key placeholders.
-    #[must_use]
     pub fn text(self, text: impl TextKey) -> String {
         self.fill::<&str>(text, &[])
     }
 
     /// Formats a message with `args`.
-    #[must_use]
     pub fn fill<V: AsRef<str>>(self, text: impl TextKey, args: &[(&str, V)]) -> String {
         let args: Vec<(&str, &str)> =
             args.iter().map(|(name, value)| (*name, value.as_ref())).collect();
@@ -129,13 +121,11 @@ impl MessageFormatter<'_> {
     }
 
     /// Formats a translation pair that is not in a message table, filling its key placeholders.
-    #[must_use]
     pub fn of(self, text: LocalizedText) -> String {
         self.fill_template(text, &[])
     }
 
     /// Returns the command's primary key, or else its palette name.
-    #[must_use]
     pub fn key(self, command: Command) -> String {
         let first = |command| self.keys.first(command, false).map(|key| key.to_string());
         let by_name = || {

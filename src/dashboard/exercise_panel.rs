@@ -49,13 +49,11 @@ pub struct SeedResults {
 
 impl SeedResults {
     /// The total number of additional seeds.
-    #[must_use]
     pub fn all() -> u64 {
         MORE_SEEDS.end() - MORE_SEEDS.start() + 1
     }
 
     /// Whether all seeds have been run.
-    #[must_use]
     pub fn is_done(&self) -> bool {
         self.played >= SeedResults::all()
     }
@@ -76,7 +74,6 @@ pub enum TaskItem {
 
 impl TaskItem {
     /// Encodes the item as a page target.
-    #[must_use]
     pub fn target(&self) -> Target {
         Target::Named(match self {
             TaskItem::Line(number) => format!("line/{number}"),
@@ -87,7 +84,6 @@ impl TaskItem {
     }
 
     /// Parses a target. Returns `None` if it does not belong to the task panel.
-    #[must_use]
     pub fn of(target: &Target) -> Option<TaskItem> {
         let Target::Named(name) = target else { return None };
         let (kind, rest) = name.split_once('/')?;
@@ -123,7 +119,6 @@ pub struct TaskPanel<'t> {
 }
 
 /// Returns the style and label of an exercise state.
-#[must_use]
 pub fn state_label(state: ExerciseState) -> (Role, ExercisePanelText) {
     match state {
         ExerciseState::New => (Role::Waiting, ExercisePanelText::New),
@@ -135,7 +130,6 @@ pub fn state_label(state: ExerciseState) -> (Role, ExercisePanelText) {
 
 impl TaskPanel<'_> {
     /// Builds the panel's page.
-    #[must_use]
     pub fn page(&self) -> Page {
         let lang = self.words.lang;
         let exercise = self.exercise;
@@ -427,7 +421,6 @@ pub(super) fn is_diagnostic(error: &str) -> bool {
 }
 
 /// Formats the first `shown` hints.
-#[must_use]
 pub fn hints(exercise: &Exercise, shown: usize, lang: Lang) -> Vec<Text> {
     let total = exercise.hints.len().to_string();
     let levels = exercise.hints.iter().take(shown).enumerate();
@@ -441,7 +434,6 @@ pub fn hints(exercise: &Exercise, shown: usize, lang: Lang) -> Vec<Text> {
 }
 
 /// Returns the next exercise that is neither done nor skipped, wrapping around at the end.
-#[must_use]
 pub fn next_unfinished_exercise(
     id: &str,
     state: impl Fn(&str) -> ExerciseState,

@@ -51,7 +51,6 @@ pub struct FlowStage {
 
 impl StageOutcome {
     /// Returns the icon and the style of the status.
-    #[must_use]
     pub const fn look(self) -> (&'static str, Role) {
         match self {
             StageOutcome::Plain => ("", Role::Strong),
@@ -65,7 +64,6 @@ impl StageOutcome {
 
 impl FlowStage {
     /// Creates a stage without detail lines.
-    #[must_use]
     pub fn new(name: &str, passing: StageOutcome, word: &str) -> FlowStage {
         FlowStage { name: name.to_owned(), passing, word: word.to_owned(), more: Vec::new() }
     }
@@ -78,7 +76,6 @@ impl FlowStage {
     }
 
     /// Describes the stage in one sentence.
-    #[must_use]
     pub fn said(&self) -> String {
         let parts: Vec<&str> =
             std::iter::once(&self.word).chain(&self.more).map(String::as_str).collect();

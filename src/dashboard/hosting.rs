@@ -26,13 +26,11 @@ pub const LESSONS_FILE: &str = ".prova/dersler.ron";
 /// The fingerprint of the engine's behaviour: a hash of `tests/digests.txt`.
 ///
 /// `tests/scenarios/determinism.rs` writes both files, and fails if either is stale.
-#[must_use]
 pub fn engine_fingerprint() -> String {
     include_str!("engine_fingerprint.txt").trim().to_owned()
 }
 
 /// The build identifier used in links.
-#[must_use]
 pub fn link_version() -> String {
     let engine: String = engine_fingerprint().chars().take(8).collect();
     format!("{}-{engine}", env!("CARGO_PKG_VERSION"))
@@ -123,7 +121,6 @@ pub fn record_revision(
 
 /// Grades the learner's files on the first seed. Also returns the work, if further seeds are to be
 /// played with [`grade_seed`]. `saved` makes it count as an attempt.
-#[must_use]
 pub fn grade(
     exercise: &Exercise,
     disk: &dyn Sources,
@@ -144,7 +141,6 @@ pub fn grade(
 }
 
 /// Grades the learner's work on a further seed.
-#[must_use]
 pub fn grade_seed(exercise: &Exercise, work: &Submission, seed: u64, lang: Lang) -> GradingUpdate {
     grade_with_seed(exercise, work, seed, lang).map_or_else(
         |error| invalid_exercise_update(error, lang),
@@ -157,7 +153,6 @@ fn invalid_exercise_update(error: String, lang: Lang) -> GradingUpdate {
 }
 
 /// Returns the answer file's text with an answer set, or `None` if the result would be invalid.
-#[must_use]
 pub fn with_answer(app: &App, text: &str, (name, value): (&str, &str)) -> Option<String> {
     with_field(text, &[app.question_in(name, text)], value).filter(|text| is_valid_ron(text))
 }
@@ -206,14 +201,12 @@ pub fn click(app: &mut App, hits: &[Hit], (column, row): (u16, u16), is_drag: bo
 }
 
 /// The ids of all chapters, in their order.
-#[must_use]
 pub fn chapter_ids() -> Vec<String> {
     let id = |path: &String| Some(path.strip_prefix("book/src/")?.strip_suffix(".md")?.to_owned());
     embedded_assets::chapters().iter().filter_map(id).collect()
 }
 
 /// Finds a chapter by its number, its id or a unique prefix of its id.
-#[must_use]
 pub fn find_chapter<'i>(query: &str, ids: &'i [String]) -> Option<&'i str> {
     let number = |id: &str| id.split('-').next().and_then(|number| number.parse::<u32>().ok());
     let query_number = query.parse::<u32>().ok();

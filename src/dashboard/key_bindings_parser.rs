@@ -56,7 +56,6 @@ fn first_version() -> Spanned<u32> {
 }
 
 /// Parses a key bindings file.
-#[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Keymap> {
     let mut files = SourceFiles::new();
     let id = files.add(name, text);

@@ -56,25 +56,21 @@ pub struct KeyPress {
 
 impl KeyPress {
     /// A key without modifiers.
-    #[must_use]
     pub const fn of(key: Key) -> KeyPress {
         KeyPress { key, shift: false, ctrl: false }
     }
 
     /// A character without modifiers.
-    #[must_use]
     pub const fn letter(ch: char) -> KeyPress {
         KeyPress::of(Key::Letter(ch))
     }
 
     /// A key with Shift.
-    #[must_use]
     pub const fn shift(key: Key) -> KeyPress {
         KeyPress { key, shift: true, ctrl: false }
     }
 
     /// A letter with Control.
-    #[must_use]
     pub const fn ctrl(ch: char) -> KeyPress {
         KeyPress { key: Key::Letter(ch), shift: false, ctrl: true }
     }
@@ -92,7 +88,6 @@ impl KeyPress {
     }
 
     /// The character that this press enters, if any.
-    #[must_use]
     pub fn typed(self) -> Option<char> {
         let Key::Letter(ch) = self.key else { return None };
         (!self.ctrl).then_some(ch)
@@ -155,7 +150,6 @@ pub fn key_names() -> impl Iterator<Item = &'static str> {
 /// Parses a key such as `p`, `Space`, `⇧→`, `shift+right`, `^P` or `ctrl-p`.
 ///
 /// Returns `None` for an unknown name, or a combination that terminals cannot distinguish (`⇧Enter`).
-#[must_use]
 pub fn parse_key(word: &str) -> Option<KeyPress> {
     let (mut rest, mut shift, mut ctrl) = (word, false, false);
     loop {
@@ -210,7 +204,6 @@ fn single_char(mut chars: impl Iterator<Item = char>) -> Option<char> {
 /// Parses space-separated keys: `5 f`, `g 60s enter`, `shift+right`, `ctrl+p`.
 ///
 /// A word that names no key is typed letter by letter.
-#[must_use]
 pub fn parse_key_sequence(line: &str) -> Vec<KeyPress> {
     line.split_whitespace().flat_map(parse_key_or_text).collect()
 }

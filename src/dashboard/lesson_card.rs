@@ -76,7 +76,6 @@ impl Paragraph {
 
 impl LessonCard {
     /// The visible text in whole paragraphs.
-    #[must_use]
     pub fn paragraphs(&self) -> Vec<String> {
         let join_rows = |rows: &[LessonRow]| {
             let mut parts = rows.iter().map(|row| row.text.letters());

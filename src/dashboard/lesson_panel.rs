@@ -58,7 +58,6 @@ pub struct PredictionPrompt {
 
 impl PredictionPrompt {
     /// Formats the question.
-    #[must_use]
     pub fn text(&self, lang: Lang) -> String {
         let args = [("since", self.since.as_str()), ("name", self.name.as_str())];
         DashboardText::BetHow.fill(lang, &args)
@@ -108,7 +107,6 @@ impl<'r> LessonPanel<'r> {
     }
 
     /// The pending prediction, if the next bookmark is conditional and has not been predicted yet.
-    #[must_use]
     pub fn question(&self) -> Option<PredictionPrompt> {
         let (read, ahead) = self.lesson.passages.split_at(self.visible_passage_count());
         let name = self.passage_bookmark(ahead.first()?)?;
@@ -131,7 +129,6 @@ impl<'r> LessonPanel<'r> {
     }
 
     /// The first sentences of the current passage, for narrow screens.
-    #[must_use]
     pub fn in_short(&self) -> Option<String> {
         const SENTENCES: usize = 2;
         let passage = self.lesson.passages.get(self.current_passage()?)?;
@@ -143,7 +140,6 @@ impl<'r> LessonPanel<'r> {
     }
 
     /// Builds the panel's page.
-    #[must_use]
     pub fn page(&self) -> Page {
         let lang = self.words.lang;
         // Before the first bookmark, the introduction is the current passage.
@@ -272,7 +268,6 @@ impl<'r> LessonPanel<'r> {
     }
 
     /// Describes how long it took to reach the current passage's bookmark, if it is conditional.
-    #[must_use]
     pub fn came(&self) -> Option<String> {
         let name = self.passage_bookmark(self.lesson.passages.get(self.current_passage()?)?)?;
         let unplanned = self.bookmarks.iter().find(|bookmark| bookmark.name.value == name)?;
@@ -380,7 +375,6 @@ fn passage_target_and_label(
 }
 
 /// Blocks of text as lines that a renderer wraps.
-#[must_use]
 pub fn paragraphs(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec<Text> {
     let mut lines = Vec::new();
     for block in blocks {
@@ -410,7 +404,6 @@ pub fn paragraphs(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec<Tex
 
 /// For a chapter that starts with another scenario: replaces the introduction with this scenario's notes and
 /// keeps only the passages about it.
-#[must_use]
 pub fn adapt_chapter_to_scenario(
     chapter: Chapter,
     scenario: &str,
@@ -437,7 +430,6 @@ pub fn adapt_chapter_to_scenario(
 
 /// Shows a scenario's notes when no chapter covers it. Unless `show_all`, shows only the first paragraph, to
 /// avoid revealing the outcome.
-#[must_use]
 pub fn notes_page(title: &str, notes: &str, show_all: bool, words: MessageFormatter<'_>) -> Page {
     let mut lines: Vec<Text> = Vec::new();
     let mut paragraph = String::new();

@@ -15,7 +15,6 @@ const LOOKBACK_FACTS: u32 = 400;
 const MAX_STREAK_GAP: Span = Span::secs(10);
 
 /// Returns the notable facts in `from..to`. Only the first of a streak of lost requests is included.
-#[must_use]
 pub fn notable_facts(observation: &Observation, from: u32, to: u32) -> Vec<FactId> {
     let mut lost: OrderedMap<String, SimTime> = OrderedMap::new();
     let mut notable = Vec::new();
@@ -43,7 +42,6 @@ pub fn is_unchanged(fields: &FactFields) -> bool {
 }
 
 /// Whether a fact is important enough to show.
-#[must_use]
 pub fn is_notable(entries: &[FactFields]) -> bool {
     entries.iter().any(|entry| {
         let (tone, _) = format_fact(entry, Lang::En);

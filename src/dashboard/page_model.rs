@@ -64,7 +64,6 @@ pub enum Role {
 
 impl Role {
     /// The icon of a state role, or `None` for other roles.
-    #[must_use]
     pub fn sign(self, ascii: bool) -> Option<&'static str> {
         let (sign, plain) = match self {
             Role::Good => ("●", "*"),
@@ -104,19 +103,16 @@ pub struct Text(pub Vec<TextSegment>);
 
 impl Text {
     /// Ordinary text.
-    #[must_use]
     pub fn plain(text: impl Into<String>) -> Self {
         Text::new(Role::Plain, text)
     }
 
     /// Text of one role.
-    #[must_use]
     pub fn new(role: Role, text: impl Into<String>) -> Self {
         Text(vec![TextSegment { text: text.into(), role }])
     }
 
     /// A state's icon followed by its label.
-    #[must_use]
     pub fn state(role: Role, word: impl AsRef<str>, ascii: bool) -> Self {
         let sign = role.sign(ascii).unwrap_or_default();
         Text::new(role, format!("{sign} {}", word.as_ref()))
@@ -130,7 +126,6 @@ impl Text {
     }
 
     /// The text without styling.
-    #[must_use]
     pub fn letters(&self) -> String {
         self.0.iter().map(|segment| segment.text.as_str()).collect()
     }
@@ -372,14 +367,12 @@ pub struct ChainLink {
 
 impl Page {
     /// The page's picture, if it has one.
-    #[must_use]
     pub fn picture(&self) -> Option<&Picture> {
         let Some(Block::Picture(picture)) = self.blocks.first() else { return None };
         Some(picture)
     }
 
     /// All selectable items, from top to bottom.
-    #[must_use]
     pub fn targets(&self) -> Vec<&Target> {
         self.blocks.iter().flat_map(Block::targets).collect()
     }

@@ -19,7 +19,6 @@ use super::selectable_lines::LineSelection;
 pub use crate::aliases::plain_text_renderer::*;
 
 /// The sentences of a screen.
-#[must_use]
 pub fn sentences(screen: &Screen) -> Vec<String> {
     collect_sentences(screen)
         .into_iter()
@@ -28,7 +27,6 @@ pub fn sentences(screen: &Screen) -> Vec<String> {
 }
 
 /// The sentences of a screen, numbered from 1.
-#[must_use]
 pub fn numbered_sentences(screen: &Screen) -> Vec<String> {
     let overlay = screen.overlay.as_ref().and_then(|overlay| overlay.chosen.as_ref());
     let selected = match (&screen.overlay, overlay) {
@@ -52,7 +50,6 @@ pub fn numbered_sentences(screen: &Screen) -> Vec<String> {
 }
 
 /// Describes the view keys and the key bar. Printed once rather than with every screen.
-#[must_use]
 pub fn keys(screen: &Screen) -> String {
     let views: Vec<String> = screen.tabs.iter().map(|tab| tab.words()).collect();
     let keys: Vec<String> =
@@ -68,7 +65,6 @@ pub fn keys(screen: &Screen) -> String {
 }
 
 /// Returns the panel and line for a 1-based sentence number, if it is selectable.
-#[must_use]
 pub fn sentence_target(screen: &Screen, number: usize) -> Option<(Focus, LineSelection)> {
     let lines = collect_sentences(screen);
     let sentence = lines.get(number.checked_sub(1)?)?;

@@ -13,7 +13,6 @@ use super::theme::{Theme, rgb};
 use crate::texts::escaping::escape_xml;
 
 /// Renders a screen into a new buffer.
-#[must_use]
 pub fn cells(screen: &Screen, theme: &Theme) -> Buffer {
     let (width, height) = screen.size;
     let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width, height });
@@ -26,7 +25,6 @@ fn rows(buffer: &Buffer) -> impl Iterator<Item = &[Cell]> {
 }
 
 /// Exports plain text without trailing whitespace.
-#[must_use]
 pub fn text(buffer: &Buffer) -> String {
     let mut out = String::new();
     for row in rows(buffer) {
@@ -38,7 +36,6 @@ pub fn text(buffer: &Buffer) -> String {
 }
 
 /// Exports text with ANSI escape sequences for colours and attributes.
-#[must_use]
 pub fn ansi(buffer: &Buffer) -> String {
     let mut out = String::new();
     for row in rows(buffer) {
@@ -79,7 +76,6 @@ fn ansi_style_sequence(cell: &Cell) -> String {
 const CELL_SIZE: (usize, usize) = (9, 19);
 
 /// Exports an SVG image with a text description.
-#[must_use]
 pub fn svg(screen: &Screen, theme: &Theme) -> String {
     let sentences = plain_text_renderer::sentences(screen);
     let title = escape_xml(sentences.first().map(String::as_str).unwrap_or_default());
@@ -95,7 +91,6 @@ pub fn svg(screen: &Screen, theme: &Theme) -> String {
 
 /// The former form of [`svg`] for use inside a page, titled by the element `id`.
 #[doc(hidden)]
-#[must_use]
 pub fn svg_inline(screen: &Screen, theme: &Theme, id: &str, title: &str) -> String {
     let (id, title) = (escape_xml(id), escape_xml(title));
     let head = format!("<title id=\"{id}\">{title}</title>");

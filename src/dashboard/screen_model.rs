@@ -123,7 +123,6 @@ pub struct Tab {
 
 impl Tab {
     /// The tab's label: the key, if any, and the name.
-    #[must_use]
     pub fn words(&self) -> String {
         self.key.map_or_else(|| self.name.clone(), |key| format!("{key} {}", self.name))
     }
@@ -169,13 +168,11 @@ pub struct AnimationState {
 
 impl AnimationState {
     /// The age in frames of a node's in-flight heartbeat.
-    #[must_use]
     pub fn climbed(&self, node: &str) -> Option<u64> {
         self.beats.iter().find(|(name, _)| name == node).map(|(_, frames)| *frames)
     }
 
     /// The age in frames of a node's in-flight pod assignment.
-    #[must_use]
     pub fn descended(&self, node: &str) -> Option<u64> {
         self.orders.iter().find(|(name, _)| name == node).map(|(_, frames)| *frames)
     }
@@ -196,7 +193,6 @@ pub struct TimelineStrip {
 
 impl TimelineStrip {
     /// Formats the end time, in minutes if it is a whole number of at least two.
-    #[must_use]
     pub fn end_words(&self, lang: Lang) -> String {
         match self.end.as_secs() {
             secs if secs >= 120 && secs.is_multiple_of(60) => {
@@ -245,7 +241,6 @@ pub struct OverlayView {
 }
 
 /// Returns the tier for a screen size.
-#[must_use]
 pub fn tier((columns, rows): (u16, u16)) -> SizeTier {
     if columns >= 160 && rows >= 45 {
         SizeTier::Huge
@@ -259,7 +254,6 @@ pub fn tier((columns, rows): (u16, u16)) -> SizeTier {
 }
 
 /// How many panels a screen of this tier shows.
-#[must_use]
 pub fn panel_count(tier: SizeTier) -> usize {
     match tier {
         SizeTier::Small | SizeTier::Normal => 1,
@@ -269,7 +263,6 @@ pub fn panel_count(tier: SizeTier) -> usize {
 }
 
 /// The tier of the main panel, which shares a wide screen with other panels.
-#[must_use]
 pub fn page_tier(size: (u16, u16)) -> SizeTier {
     let tier = tier(size);
     match tier {
@@ -280,7 +273,6 @@ pub fn page_tier(size: (u16, u16)) -> SizeTier {
 }
 
 /// Returns the tier for a panel width.
-#[must_use]
 pub fn tier_for_width(columns: u16) -> SizeTier {
     match columns {
         0..60 => SizeTier::Small,

@@ -27,13 +27,11 @@ pub struct SpokenLine {
 }
 
 /// A page as sentences, from top to bottom; not numbered.
-#[must_use]
 pub fn describe_page(page: &Page, lang: Lang) -> Vec<String> {
     describe_page_with_targets(page, lang).into_iter().map(|line| line.text).collect()
 }
 
 /// Describes a page as sentences, each with its selection target.
-#[must_use]
 pub fn describe_page_with_targets(page: &Page, lang: Lang) -> Vec<SpokenLine> {
     let mut out = Vec::new();
     push_sentence(&mut out, page.title.letters());

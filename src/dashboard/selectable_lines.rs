@@ -19,7 +19,6 @@ pub enum LineSelection {
 
 impl LineSelection {
     /// The object, fact or process that the line shows; running text shows none.
-    #[must_use]
     pub fn target(&self) -> Option<&Target> {
         match self {
             LineSelection::On(target) => Some(target),
@@ -28,14 +27,12 @@ impl LineSelection {
     }
 
     /// Identifies a line by its target, or else by its position.
-    #[must_use]
     pub fn of(target: Option<&Target>, block: usize, line: usize) -> LineSelection {
         target.map_or(LineSelection::Line(block, line), |target| LineSelection::On(target.clone()))
     }
 }
 
 /// All selectable lines of a page, without duplicates.
-#[must_use]
 pub fn selectable_lines(page: &Page) -> Vec<LineSelection> {
     let mut lines = Vec::new();
     for (number, block) in page.blocks.iter().enumerate() {
@@ -89,13 +86,11 @@ fn collect_selectable_lines(number: usize, block: &Block, lines: &mut Vec<LineSe
 }
 
 /// The line index of a paragraph in a passage. Paragraph 0 is the heading.
-#[must_use]
 pub fn paragraph_line_index(passage: usize, index: usize) -> usize {
     passage * 1_000 + index
 }
 
 /// The initial selection: the current row, or else the first line with a target, or else the first line.
-#[must_use]
 pub fn default_selection(page: &Page) -> Option<LineSelection> {
     // Stop at the first block with a selectable line, so that a current row further down does not scroll it
     // out of view.

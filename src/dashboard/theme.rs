@@ -61,7 +61,6 @@ pub const THEMES: &[Theme] = &[
 
 impl Theme {
     /// Finds a theme by name. Also accepts the ASCII spelling and the English name.
-    #[must_use]
     pub fn named(name: &str) -> Option<&'static Theme> {
         let normalize = |word: &str| crate::texts::fold(word).replace(['-', ' '], "");
         let query = normalize(name);
@@ -71,38 +70,32 @@ impl Theme {
     }
 
     /// The theme with the highest contrast.
-    #[must_use]
     pub fn projected() -> &'static Theme {
         THEMES.iter().max_by_key(|theme| theme.promises).unwrap_or(&THEMES[0])
     }
 
     /// The theme for terminals with 16 colours.
-    #[must_use]
     pub fn basic() -> &'static Theme {
         &THEMES[THEMES.len() - 2]
     }
 
     /// The theme without colours.
-    #[must_use]
     pub fn monochrome() -> &'static Theme {
         &THEMES[THEMES.len() - 1]
     }
 
     /// The next theme, wrapping around.
-    #[must_use]
     pub fn next(&self) -> &'static Theme {
         let index = THEMES.iter().position(|theme| theme == self).unwrap_or(0);
         &THEMES[(index + 1) % THEMES.len()]
     }
 
     /// Whether the theme uses colours.
-    #[must_use]
     pub fn has_colours(&self) -> bool {
         self.background.is_some()
     }
 
     /// The style of empty cells.
-    #[must_use]
     pub fn ground(&self) -> Style {
         match self.background {
             Some(background) => {
@@ -113,7 +106,6 @@ impl Theme {
     }
 
     /// The style of a role.
-    #[must_use]
     pub fn style(&self, role: Role) -> Style {
         let style = self.ground().add_modifier(role_modifier(role));
         match (self.background, self.colour(role)) {
@@ -123,7 +115,6 @@ impl Theme {
     }
 
     /// The style of a selection. Reverse video makes it visible in every theme.
-    #[must_use]
     pub fn chosen(&self, role: Role) -> Style {
         self.style(role).add_modifier(Modifier::REVERSED)
     }
@@ -161,7 +152,6 @@ fn role_modifier(role: Role) -> Modifier {
 }
 
 /// The RGB value of a colour in the fixed palette.
-#[must_use]
 pub fn rgb(index: u8) -> (u8, u8, u8) {
     const STEPS: [u8; 6] = [0, 95, 135, 175, 215, 255];
     match index {

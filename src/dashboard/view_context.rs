@@ -39,7 +39,6 @@ pub struct ViewContext<'a> {
 
 impl ViewContext<'_> {
     /// Whether a fact is hidden because its name would reveal an answer.
-    #[must_use]
     pub fn hides(&self, fact: &Fact) -> bool {
         self.asks && matches!(fact.what, FactKind::Noted(Note::Bookmark(_)))
     }
@@ -54,7 +53,6 @@ pub struct TextFilter {
 
 impl TextFilter {
     /// Whether the filter matches everything.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.text.trim().is_empty()
     }
@@ -63,7 +61,6 @@ impl TextFilter {
     ///
     /// All words must be found, in any order; `!word` must not be found. Case and Turkish letters
     /// do not matter.
-    #[must_use]
     pub fn lets_through(&self, line: &str) -> bool {
         let line = fold(line);
         self.text.split_whitespace().all(|word| match word.strip_prefix('!') {

@@ -86,12 +86,10 @@ impl Player {
 
     /// The last displayable time in milliseconds. It excludes the final instant, where the views show the
     /// verdict.
-    #[must_use]
     pub fn end(&self) -> u64 {
         (self.timeline.end().as_nanos() / 1_000_000).saturating_sub(1)
     }
 
-    #[must_use]
     pub fn actions(&self) -> &[TimedStep] {
         &self.actions
     }

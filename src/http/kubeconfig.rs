@@ -46,7 +46,6 @@ impl Kubeconfig {
     }
 
     /// The file's text, with a context for each user, named like the user.
-    #[must_use]
     pub fn to_yaml(&self) -> String {
         let (mut contexts, mut users) = (String::new(), String::new());
         for (user, token) in &self.users {
@@ -69,7 +68,6 @@ impl Kubeconfig {
     }
 
     /// Reads a parsed kubeconfig. None unless a server wrote it and it names no other cluster.
-    #[must_use]
     pub fn from_json(file: &Value) -> Option<Kubeconfig> {
         let text = |value: &Value, path: &str| Some(value.pointer(path)?.as_str()?.to_owned());
         let [cluster] = file.get("clusters")?.as_array()?.as_slice() else { return None };

@@ -104,7 +104,6 @@ impl HttpServer {
         })
     }
 
-    #[must_use]
     pub fn address(&self) -> SocketAddr {
         self.port.address
     }

@@ -14,7 +14,6 @@ impl Slot {
     pub const OUTSIDE: Slot = Slot(u32::MAX);
 
     /// The slot as an index into a table of actors.
-    #[must_use]
     pub const fn index(self) -> usize {
         self.0 as usize
     }

@@ -3,7 +3,6 @@
 //! Years are counted from March, so that a leap day comes last; 400 years have 146,097 days.
 
 /// The number of days from 1970-01-01 to a date.
-#[must_use]
 pub fn days(year: i64, month: i64, day: i64) -> i64 {
     let year = year - i64::from(month <= 2);
     let (era, year_of_era) = (year.div_euclid(400), year.rem_euclid(400));
@@ -12,7 +11,6 @@ pub fn days(year: i64, month: i64, day: i64) -> i64 {
 }
 
 /// Year, month and day of a number of days since 1970-01-01.
-#[must_use]
 pub fn date(days: i64) -> (i64, i64, i64) {
     let shifted = days + 719_468;
     let (era, day_of_era) = (shifted.div_euclid(146_097), shifted.rem_euclid(146_097));

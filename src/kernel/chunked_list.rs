@@ -24,13 +24,11 @@ impl<T, const N: usize> Default for Chunks<T, N> {
 
 impl<T: Clone, const N: usize> Chunks<T, N> {
     /// The number of entries.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.full.len() * N + self.tail.len() - self.dropped
     }
 
     /// Whether the list is empty.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
@@ -46,7 +44,6 @@ impl<T: Clone, const N: usize> Chunks<T, N> {
 
     /// Returns the entry at `index`.
     #[inline]
-    #[must_use]
     pub fn get(&self, index: usize) -> Option<&T> {
         let pos = index + self.dropped;
         match self.full.get(pos / N) {
@@ -67,7 +64,6 @@ impl<T: Clone, const N: usize> Chunks<T, N> {
     }
 
     /// The first entry.
-    #[must_use]
     pub fn first(&self) -> Option<&T> {
         self.get(0)
     }

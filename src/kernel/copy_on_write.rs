@@ -27,7 +27,6 @@ impl<T> Shared<T> {
 
     /// Whether both point to the same allocation: a cheap check that nothing changed.
     #[inline]
-    #[must_use]
     pub fn is(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }
@@ -35,7 +34,6 @@ impl<T> Shared<T> {
 
 impl<T: Clone> Shared<T> {
     /// Returns the inner value, cloning it if it is shared.
-    #[must_use]
     pub fn into_inner(self) -> T {
         Arc::unwrap_or_clone(self.0)
     }

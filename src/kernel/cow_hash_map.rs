@@ -97,13 +97,11 @@ impl<K: Eq + Hash + Clone, V: Clone> SharedMap<K, V> {
     }
 
     /// The number of entries.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.len
     }
 
     /// Whether the map is empty.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }

@@ -87,19 +87,16 @@ impl<K: Ord + Clone, V: Clone + Eq> Eq for SortedMap<K, V> {}
 
 impl<K: Ord + Clone, V: Clone> SortedMap<K, V> {
     /// The number of entries.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.len
     }
 
     /// Whether the map is empty.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
     /// The value under a key.
-    #[must_use]
     pub fn get<Q>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,

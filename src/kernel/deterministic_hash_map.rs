@@ -80,13 +80,11 @@ impl<K: Eq + Hash, V> FixedMap<K, V> {
     }
 
     /// The number of entries.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.map.len()
     }
 
     /// Whether the map is empty.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.map.is_empty()
     }

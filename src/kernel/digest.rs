@@ -56,7 +56,6 @@ impl Digest {
     }
 
     /// The digest as an integer.
-    #[must_use]
     pub const fn value(self) -> u64 {
         self.0
     }

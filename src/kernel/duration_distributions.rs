@@ -49,7 +49,6 @@ impl Dist {
     }
 
     /// The median of the distribution.
-    #[must_use]
     pub fn median(&self) -> Span {
         match *self {
             Dist::Constant(span) => span,

@@ -11,13 +11,11 @@ const OFFSET_32: u32 = 0x811c_9dc5;
 const PRIME_32: u32 = 0x0100_0193;
 
 /// The 32-bit hash of `bytes`.
-#[must_use]
 pub const fn hash_32(bytes: &[u8]) -> u32 {
     extend_32(OFFSET_32, bytes)
 }
 
 /// Continues a 32-bit hash with more bytes.
-#[must_use]
 pub const fn extend_32(mut hash: u32, mut bytes: &[u8]) -> u32 {
     while let [byte, rest @ ..] = bytes {
         hash = (hash ^ *byte as u32).wrapping_mul(PRIME_32);
@@ -27,13 +25,11 @@ pub const fn extend_32(mut hash: u32, mut bytes: &[u8]) -> u32 {
 }
 
 /// The 64-bit hash of a text.
-#[must_use]
 pub fn hash_64(text: &str) -> u64 {
     extend_64(OFFSET_64, text.as_bytes())
 }
 
 /// Continues a 64-bit hash with more bytes.
-#[must_use]
 pub fn extend_64(hash: u64, bytes: &[u8]) -> u64 {
     bytes.iter().fold(hash, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(PRIME_64))
 }

@@ -74,21 +74,18 @@ pub struct Cx<'a, M, N> {
 impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     /// The current virtual time.
     #[inline]
-    #[must_use]
     pub fn now(&self) -> SimTime {
         self.core.now
     }
 
     /// The address of the current actor.
     #[inline]
-    #[must_use]
     pub fn me(&self) -> Slot {
         self.me.slot
     }
 
     /// The event that is being handled: the cause of everything sent now.
     #[inline]
-    #[must_use]
     pub fn event(&self) -> EventId {
         self.event
     }
@@ -96,7 +93,6 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     /// The current event, for use in a later [detailed note](Self::note_in_detail). `None` if detailed notes
     /// are disabled.
     #[inline]
-    #[must_use]
     pub fn event_in_detail(&self) -> Option<EventId> {
         (self.core.detail == Detail::Full).then_some(self.event)
     }
@@ -165,7 +161,6 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
 
     /// Whether [`Cx::note_in_detail`] is enabled. Use it only to skip building expensive notes; it must not
     /// affect behavior.
-    #[must_use]
     pub fn tells_details(&self) -> bool {
         self.core.detail == Detail::Full
     }
@@ -178,7 +173,6 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
 
     /// Whether `slot` is up (neither crashed nor paused). Only the routing module may call this; components
     /// must detect failures through timeouts.
-    #[must_use]
     pub fn is_up(&self, slot: Slot) -> bool {
         self.core.state(slot) == ActorState::Running
     }

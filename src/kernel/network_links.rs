@@ -45,7 +45,6 @@ pub struct LinkSpec {
 
 impl LinkSpec {
     /// A link without faults.
-    #[must_use]
     pub const fn clean(latency: Span, jitter: Span) -> Self {
         LinkSpec { latency, jitter, loss_ppm: 0, duplicate_ppm: 0, reorder_ppm: 0 }
     }
@@ -190,7 +189,6 @@ impl Links {
     }
 
     /// The parent of `site`.
-    #[must_use]
     pub fn parent(&self, site: SiteId) -> Option<SiteId> {
         match self.attachment(site) {
             SiteAttachment::Child(parent, _) => Some(parent),
@@ -213,7 +211,6 @@ impl Links {
     }
 
     /// The site of an actor. Unassigned actors are at site 0.
-    #[must_use]
     pub fn site_of(&self, slot: Slot) -> SiteId {
         self.sites.get(slot.index()).copied().unwrap_or_default()
     }
@@ -269,7 +266,6 @@ impl Links {
     }
 
     /// Whether a partition separates `a` and `b` in either direction. Needs no mutable access.
-    #[must_use]
     pub fn severs(&self, a: Slot, b: Slot) -> bool {
         let (a, b) = (self.site_of(a), self.site_of(b));
         let cuts = self.cuts.values().filter(|cut| cut.extra.is_none());

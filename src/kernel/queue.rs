@@ -57,19 +57,16 @@ impl<T> Default for Queue<T> {
 
 impl<T> Queue<T> {
     /// An empty queue at time zero.
-    #[must_use]
     pub fn new() -> Self {
         Queue::default()
     }
 
     /// The number of entries.
-    #[must_use]
     pub const fn len(&self) -> usize {
         self.len
     }
 
     /// Whether the queue is empty.
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.len == 0
     }
@@ -102,7 +99,6 @@ impl<T> Queue<T> {
 
     /// When the earliest entry is due.
     #[inline]
-    #[must_use]
     pub fn next_at(&self) -> Option<SimTime> {
         if self.front < self.buckets[0].len() {
             return Some(SimTime::from_nanos(self.last));

@@ -19,7 +19,6 @@ impl Purpose {
     pub const LINK: Purpose = Purpose::named("link");
 
     /// The purpose called `name` (FNV-1a of the name).
-    #[must_use]
     pub const fn named(name: &str) -> Purpose {
         Purpose(fnv::hash_32(name.as_bytes()))
     }
@@ -41,13 +40,11 @@ pub struct Stream(ChaCha8Rng);
 
 impl RandomStreams {
     /// Creates the streams for a run with `seed`.
-    #[must_use]
     pub fn new(seed: u64) -> Self {
         RandomStreams { seed, streams: Vec::new(), links: Vec::new() }
     }
 
     /// The seed all streams come from.
-    #[must_use]
     pub const fn seed(&self) -> u64 {
         self.seed
     }
@@ -84,7 +81,6 @@ fn slot_index(slot: Slot) -> usize {
 
 impl Stream {
     /// The stream for one purpose of one actor.
-    #[must_use]
     pub fn new(seed: u64, slot: Slot, purpose: Purpose) -> Self {
         let mut key = [0u8; 32];
         key[..8].copy_from_slice(&seed.to_le_bytes());

@@ -82,7 +82,6 @@ pub struct Sim<W: World> {
 
 impl<W: World> Sim<W> {
     /// Creates a simulation of `world` with `actors` slots, all up but not yet started.
-    #[must_use]
     pub fn new(world: W, actors: usize, links: Links, seed: u64) -> Self {
         let core = Core {
             now: SimTime::ZERO,
@@ -104,13 +103,11 @@ impl<W: World> Sim<W> {
     }
 
     /// The current virtual time.
-    #[must_use]
     pub fn now(&self) -> SimTime {
         self.core.now
     }
 
     /// The state of all actors.
-    #[must_use]
     pub fn world(&self) -> &W {
         &self.world
     }
@@ -134,43 +131,36 @@ impl<W: World> Sim<W> {
     }
 
     /// The network topology and its faults.
-    #[must_use]
     pub fn links(&self) -> &Links {
         &self.core.links
     }
 
     /// The digest of all deliveries so far.
-    #[must_use]
     pub fn digest(&self) -> Digest {
         self.core.digest
     }
 
     /// How many events were delivered so far.
-    #[must_use]
     pub fn delivered(&self) -> u64 {
         self.core.delivered
     }
 
     /// How many events are pending.
-    #[must_use]
     pub fn pending(&self) -> usize {
         self.core.queue.len()
     }
 
     /// The random seed of the run.
-    #[must_use]
     pub fn seed(&self) -> u64 {
         self.core.rng.seed()
     }
 
     /// When the next event is due.
-    #[must_use]
     pub fn next_at(&self) -> Option<SimTime> {
         self.core.queue.next_at()
     }
 
     /// The ID of the most recently sent event.
-    #[must_use]
     pub fn last_event(&self) -> EventId {
         EventId(self.core.last_id)
     }
@@ -181,7 +171,6 @@ impl<W: World> Sim<W> {
     }
 
     /// The state of an actor.
-    #[must_use]
     pub fn state(&self, slot: Slot) -> ActorState {
         self.core.state(slot)
     }
@@ -217,7 +206,6 @@ impl<W: World> Sim<W> {
     }
 
     /// The livelock that ended the run, if any.
-    #[must_use]
     pub fn standstill(&self) -> Option<Livelock> {
         self.core.livelock
     }

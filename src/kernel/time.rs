@@ -44,39 +44,33 @@ impl SimTime {
     pub const MAX: SimTime = SimTime(NonZeroU64::MAX);
 
     /// The time `nanos` nanoseconds after the start.
-    #[must_use]
     #[inline]
     pub const fn from_nanos(nanos: u64) -> Self {
         SimTime(NonZeroU64::MIN.saturating_add(nanos))
     }
 
     /// The time `secs` seconds after the start, saturating on overflow.
-    #[must_use]
     pub const fn from_secs(secs: u64) -> Self {
         SimTime::from_nanos(secs.saturating_mul(1_000_000_000))
     }
 
     /// Nanoseconds since the start.
-    #[must_use]
     #[inline]
     pub const fn as_nanos(self) -> u64 {
         self.0.get() - 1
     }
 
     /// Whole seconds since the start, rounded down.
-    #[must_use]
     pub const fn as_secs(self) -> u64 {
         self.as_nanos() / 1_000_000_000
     }
 
     /// Seconds since the start. For display only, never for simulation logic.
-    #[must_use]
     pub fn as_secs_f64(self) -> f64 {
         Span(self.as_nanos()).as_secs_f64()
     }
 
     /// The time elapsed since `earlier`, or zero if it is in the future.
-    #[must_use]
     pub const fn since(self, earlier: SimTime) -> Span {
         Span(self.0.get().saturating_sub(earlier.0.get()))
     }
@@ -96,67 +90,56 @@ impl Span {
     pub const MAX: Span = Span(u64::MAX);
 
     /// `n` nanoseconds.
-    #[must_use]
     pub const fn nanos(n: u64) -> Self {
         Span(n)
     }
 
     /// `n` microseconds.
-    #[must_use]
     pub const fn micros(n: u64) -> Self {
         Span(n.saturating_mul(1_000))
     }
 
     /// `n` milliseconds.
-    #[must_use]
     pub const fn millis(n: u64) -> Self {
         Span(n.saturating_mul(1_000_000))
     }
 
     /// `n` seconds.
-    #[must_use]
     pub const fn secs(n: u64) -> Self {
         Span(n.saturating_mul(1_000_000_000))
     }
 
     /// `n` minutes.
-    #[must_use]
     pub const fn mins(n: u64) -> Self {
         Span(n.saturating_mul(60_000_000_000))
     }
 
     /// `n` hours.
-    #[must_use]
     pub const fn hours(n: u64) -> Self {
         Span(n.saturating_mul(3_600_000_000_000))
     }
 
     /// The length in nanoseconds.
-    #[must_use]
     pub const fn as_nanos(self) -> u64 {
         self.0
     }
 
     /// Whole milliseconds, rounded down.
-    #[must_use]
     pub const fn as_millis(self) -> u64 {
         self.0 / 1_000_000
     }
 
     /// Whole seconds, rounded down.
-    #[must_use]
     pub const fn as_secs(self) -> u64 {
         self.0 / 1_000_000_000
     }
 
     /// The length in seconds. For display only, never for simulation logic.
-    #[must_use]
     pub fn as_secs_f64(self) -> f64 {
         self.0 as f64 / 1e9
     }
 
     /// Whether the span is zero.
-    #[must_use]
     pub const fn is_zero(self) -> bool {
         self.0 == 0
     }
@@ -238,7 +221,6 @@ impl Sum for Span {
 impl Span {
     /// Formats the span as Go does, truncated to milliseconds: `312ms`, `1m2.5s`, `5m0s`.
     #[doc(hidden)]
-    #[must_use]
     pub fn to_go_string(self) -> String {
         let millis = self.as_millis();
         if millis == 0 {

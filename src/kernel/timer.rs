@@ -38,7 +38,6 @@ impl Timer {
     }
 
     /// Whether the timer is running.
-    #[must_use]
     pub const fn armed(&self) -> bool {
         self.armed
     }

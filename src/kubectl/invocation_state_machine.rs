@@ -122,7 +122,6 @@ impl Invocation {
     }
 
     /// The files and folders that the command line names.
-    #[must_use]
     pub fn files(&self) -> Vec<String> {
         let args = &self.arguments;
         let file_flags = ["filename", "from-env-file", "patch-file", "cert", "key"];

@@ -12,7 +12,6 @@ use crate::wire::api::{ApiCall, Patch};
 use crate::wire::audit_event::AuditEvent;
 
 /// Formats one line of the audit log.
-#[must_use]
 pub fn audit_json(at: SimTime, event: &AuditEvent) -> Value {
     let mut user = json!({"username": event.user.as_str()});
     if !event.groups.is_empty() {

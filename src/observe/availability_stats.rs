@@ -40,13 +40,11 @@ const RECENT_WINDOW: u64 = 10;
 
 impl RequestCounts {
     /// The total number of lost requests.
-    #[must_use]
     pub fn lost(&self) -> u64 {
         self.lost.values().sum()
     }
 
     /// Returns (lost, total) for the last ten requests, or for all if there were fewer.
-    #[must_use]
     pub fn lately(&self) -> (u32, u32) {
         let total = (self.served + self.lost()).min(RECENT_WINDOW);
         let lost = self.recent_losses & ((1 << total) - 1);
@@ -70,7 +68,6 @@ impl RequestCounts {
     }
 
     /// Successful requests per 100,000; 100,000 if there were no requests.
-    #[must_use]
     pub fn availability(&self) -> u64 {
         let total = self.served + self.lost();
         (self.served * 100_000).checked_div(total).unwrap_or(100_000)
@@ -131,13 +128,11 @@ pub struct Metrics {
 
 impl Metrics {
     /// Creates empty metrics. With `brief`, Events are counted but not stored.
-    #[must_use]
     pub fn new(brief: bool) -> Self {
         Metrics { brief, ..Metrics::default() }
     }
 
     /// The longest time between two committed writes.
-    #[must_use]
     pub fn write_gap(&self) -> Span {
         self.longest_gap
     }
@@ -149,13 +144,11 @@ impl Metrics {
     }
 
     /// The end of the last period with an unready pod; `None` while any pod is unready.
-    #[must_use]
     pub fn last_unready_end(&self) -> Option<SimTime> {
         self.last_unready_end.filter(|_| self.unready == 0)
     }
 
     /// The served and lost requests, summed over all Services.
-    #[must_use]
     pub fn all_requests(&self) -> (u64, u64) {
         let sum = |count: fn(&RequestCounts) -> u64| self.requests.values().map(count).sum();
         (sum(|counts| counts.served), sum(RequestCounts::lost))
@@ -225,7 +218,6 @@ impl Metrics {
     }
 
     /// Served and lost requests of one client, or of all.
-    #[must_use]
     pub fn requests_of(&self, client: Option<&str>) -> (u64, u64) {
         match client {
             None => self.all_requests(),
@@ -241,7 +233,6 @@ impl Metrics {
     }
 
     /// The number of requests served on the client's node, for one client or all.
-    #[must_use]
     pub fn near_of(&self, client: Option<&str>) -> u64 {
         let clients = self.clients.iter();
         let matching =
@@ -250,7 +241,6 @@ impl Metrics {
     }
 
     /// The number of distinct pods that served one client, or any client, since `from`.
-    #[must_use]
     pub fn pods_since(&self, client: Option<&str>, from: SimTime) -> u64 {
         let clients = self.last_served.iter();
         let matching =
@@ -260,7 +250,6 @@ impl Metrics {
     }
 
     /// A latency percentile for one client, or the highest among all clients.
-    #[must_use]
     pub fn latency(&self, client: Option<&str>, percent: u64) -> Option<Span> {
         let percentile = |counts: &RequestCounts| counts.latency.percentile(percent);
         match client {
@@ -270,7 +259,6 @@ impl Metrics {
     }
 
     /// Counts the Events in a time window that match `filter`.
-    #[must_use]
     pub fn events_between(
         &self,
         from: SimTime,
@@ -298,7 +286,6 @@ impl Metrics {
     }
 
     /// The Raft leader, if a majority of the members recognize it.
-    #[must_use]
     pub fn raft_leader_known(&self) -> Option<String> {
         let leader = self.raft_leader?;
         let agreeing = self.roles.values().filter(|(_, _, leader_id)| *leader_id == leader).count();
@@ -306,7 +293,6 @@ impl Metrics {
     }
 
     /// The holder of a leader-election Lease, if any.
-    #[must_use]
     pub fn lease_leader(&self, lease: &str) -> Option<String> {
         self.lease_holders.get(lease).map(ToString::to_string)
     }

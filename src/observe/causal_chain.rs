@@ -30,7 +30,6 @@ const CHAIN_MAX: usize = 40;
 ///
 /// If a fact has several causes, the latest is followed. The others (such as a fault that disconnected a
 /// machine) are listed at the same depth.
-#[must_use]
 pub fn explain(facts: &Facts, kind: Kind, key: &ObjectKey, at: SimTime) -> Vec<CausalChainEntry> {
     let Some(mut newest) = facts.newest(kind, key) else { return Vec::new() };
     // The latest fact may be later than `at`, so search the object's history.
@@ -79,7 +78,6 @@ const QUOTA_ERROR_PREFIXES: [&str; 2] = ["exceeded quota: ", "failed quota: "];
 
 /// Like [`explain`], but includes the disruption budget or quota that currently blocks the object. The
 /// rejection comes first, followed by the blocker.
-#[must_use]
 pub fn explain_with_blocker(
     observation: &Observation,
     (kind, key): (Kind, &ObjectKey),
@@ -193,7 +191,6 @@ fn is_missing_pods(observation: &Observation, workload: &Object) -> bool {
 }
 
 /// The causal chain of a fact.
-#[must_use]
 pub fn chain(facts: &Facts, fact: FactId) -> Vec<CausalChainEntry> {
     let mut reasons = vec![CausalChainEntry { fact, depth: 0 }];
     let mut current = fact;
@@ -212,7 +209,6 @@ pub fn chain(facts: &Facts, fact: FactId) -> Vec<CausalChainEntry> {
 
 impl Facts {
     /// Whether a fact is an external root cause: a fault or a command.
-    #[must_use]
     pub fn is_beginning(&self, id: FactId) -> bool {
         self.get(id).is_some_and(|fact| {
             matches!(

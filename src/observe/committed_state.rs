@@ -46,7 +46,6 @@ pub struct ObjectChange {
 
 impl ObjectChange {
     /// The new state, or the last state of a deleted object.
-    #[must_use]
     pub fn either(&self) -> Option<&Object> {
         self.new.as_ref().or(self.old.as_ref())
     }
@@ -89,19 +88,16 @@ struct CommittedObject {
 
 impl CommittedState {
     /// Creates an empty state. With `brief`, Events and Leases are not stored.
-    #[must_use]
     pub fn new(brief: bool) -> Self {
         CommittedState { brief, ..CommittedState::default() }
     }
 
     /// The last revision seen.
-    #[must_use]
     pub fn revision(&self) -> Revision {
         self.revision
     }
 
     /// How many revisions were written.
-    #[must_use]
     pub fn writes(&self) -> Revision {
         self.revision - self.skipped
     }
@@ -185,7 +181,6 @@ impl CommittedState {
     }
 
     /// The number of pods in a phase, excluding `kube-system`.
-    #[must_use]
     pub fn in_phase(&self, phase: PodPhase) -> u64 {
         self.phases.get(&phase).copied().unwrap_or(0)
     }
@@ -201,7 +196,6 @@ impl CommittedState {
     }
 
     /// The encryption prefix of an object's stored value, if it is encrypted in etcd.
-    #[must_use]
     pub fn seal(&self, kind: Kind, key: &ObjectKey) -> Option<&Str> {
         self.encryption_prefixes.get(&(kind, key.clone()))
     }
@@ -215,13 +209,11 @@ impl CommittedState {
     }
 
     /// Looks up an object by kind and key.
-    #[must_use]
     pub fn get(&self, kind: Kind, key: &ObjectKey) -> Option<&Object> {
         self.named(kind, key.into())
     }
 
     /// Like `get`, with a borrowed namespace and name.
-    #[must_use]
     pub fn named(&self, kind: Kind, key: KeyRef<'_>) -> Option<&Object> {
         self.objects.get(&key.of(kind)).map(|entry| &entry.object)
     }
@@ -231,7 +223,6 @@ impl CommittedState {
     }
 
     /// When an object last changed, and at which revision.
-    #[must_use]
     pub fn changed(&self, kind: Kind, key: &ObjectKey) -> Option<(SimTime, Revision)> {
         self.objects.get(&KeyRef::from(key).of(kind)).map(|entry| entry.changed)
     }
@@ -289,7 +280,6 @@ impl CommittedState {
     }
 
     /// The DNS records of a Service, assuming that the cluster DNS is up to date.
-    #[must_use]
     pub fn records(&self, service: &ObjectKey) -> Vec<crate::wire::dns::DnsRecord> {
         let Some(Object::Service(object)) = self.get(Kind::Service, service) else {
             return Vec::new();
@@ -298,7 +288,6 @@ impl CommittedState {
     }
 
     /// The EndpointSlices of a Service, by name.
-    #[must_use]
     pub fn slices_of(&self, service: &ObjectKey) -> Vec<&Arc<EndpointSlice>> {
         let slices =
             self.slices.for_service(service).filter_map(|key| self.get(Kind::EndpointSlice, key));
@@ -309,7 +298,6 @@ impl CommittedState {
     ///
     /// Endpoints without a port, where no pod port matches `targetPort`, count only for headless Services.
     /// Source: kubernetes/kubernetes:staging/src/k8s.io/endpointslice/utils.go `getEndpointPorts`.
-    #[must_use]
     pub fn ready_endpoints(&self, service: &ObjectKey) -> usize {
         let headless = matches!(self.get(Kind::Service, service), Some(Object::Service(svc)) if svc.spec.is_headless());
         let usable =
@@ -321,19 +309,16 @@ impl CommittedState {
     }
 
     /// The number of objects of a kind.
-    #[must_use]
     pub fn count(&self, kind: Kind) -> usize {
         self.counts.get(&kind).copied().unwrap_or(0)
     }
 
     /// The objects that have not reached their desired state.
-    #[must_use]
     pub fn backlog(&self) -> &Backlog {
         &self.backlog
     }
 
     /// The pods by node and state.
-    #[must_use]
     pub fn tally(&self) -> &PodCountsByNode {
         &self.tally
     }
@@ -346,7 +331,6 @@ impl CommittedState {
 
     /// The pods that a workload controls, a Service selects or a node runs; a pod itself. Sorted by
     /// key.
-    #[must_use]
     pub fn pods_of(&self, kind: Kind, key: &ObjectKey) -> Vec<&Pod> {
         match self.get(kind, key) {
             None => Vec::new(),
@@ -371,7 +355,6 @@ impl CommittedState {
 
     /// Counts a workload's pods by phase and readiness, without scanning them. Returns `None` if `owner` is
     /// not a workload.
-    #[must_use]
     pub fn count_pods_of(
         &self,
         owner: &Object,
@@ -406,7 +389,6 @@ fn is_high_volume(kind: Kind) -> bool {
 }
 
 /// Whether a pod is in `kube-system`.
-#[must_use]
 pub fn is_system_pod(pod: &Pod) -> bool {
     pod.metadata.namespace == NS_KUBE_SYSTEM
 }

@@ -51,7 +51,6 @@ impl Observation {
 
     /// The fact that etcd became full, while its alarm is still raised.
     #[doc(hidden)]
-    #[must_use]
     pub fn etcd_alarm(&self) -> Option<FactId> {
         self.alarm.raised
     }

@@ -29,7 +29,6 @@ pub struct EtcdctlHistory {
 
 impl EtcdctlHistory {
     /// The commands in invocation order.
-    #[must_use]
     pub fn operations(&self) -> &[EtcdctlOperation] {
         &self.operations
     }

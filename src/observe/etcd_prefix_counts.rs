@@ -87,7 +87,6 @@ impl PrefixCounts {
     }
 
     /// The totals for all keys under `path`, which has no trailing slash.
-    #[must_use]
     pub fn whole(&self, path: &str) -> PrefixStats {
         self.descendants(path)
             .map(|(_, stats)| stats)
@@ -95,7 +94,6 @@ impl PrefixCounts {
     }
 
     /// The totals for each direct child prefix of `path`, by name.
-    #[must_use]
     pub fn inside<'f>(&'f self, path: &'f str) -> OrderedMap<&'f str, PrefixStats> {
         let mut children: OrderedMap<&str, PrefixStats> = OrderedMap::new();
         for (rest, stats) in self.descendants(path) {

@@ -61,14 +61,12 @@ impl FactFields {
     }
 
     /// The value called `name`.
-    #[must_use]
     pub fn field(&self, name: &str) -> Option<&str> {
         self.fields.iter().find(|(key, _)| *key == name).map(|(_, value)| value.as_str())
     }
 }
 
 /// Describes all aspects of a fact, most important first.
-#[must_use]
 pub fn describe_fact(fact: &Fact, directory: &Directory) -> Vec<FactFields> {
     match &fact.what {
         FactKind::Changed(change) => describe_change(change, Time(fact.at)),
@@ -169,7 +167,6 @@ const KINDS_WITH_STATUS_COLUMNS: [Kind; 7] = [
 const NON_STATUS_COLUMNS: [&str; 4] = ["Age", "Duration", "Last Schedule", "Name"];
 
 /// An object's status columns, such as `Status Failed` and `Completions 0/1`. Empty for other kinds.
-#[must_use]
 pub fn status_columns(object: &Object, now: Time) -> Vec<String> {
     if !KINDS_WITH_STATUS_COLUMNS.contains(&object.kind()) {
         return Vec::new();
@@ -352,7 +349,6 @@ fn describe_budget_update(
 }
 
 /// A quota's usage and limits, as in `kubectl describe`: `pods: 3/10, requests.cpu: 1/2`.
-#[must_use]
 pub fn format_quota_usage(quota: &ResourceQuota) -> String {
     let status = &quota.status;
     let texts = status.hard.iter().map(|(name, hard)| {

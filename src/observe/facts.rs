@@ -102,25 +102,21 @@ pub struct Facts {
 
 impl Facts {
     /// Creates an empty store. With `brief`, facts about individual pods are omitted.
-    #[must_use]
     pub fn new(brief: bool) -> Self {
         Facts { brief, ..Facts::default() }
     }
 
     /// The number of facts.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.pruned.as_ref().map_or(self.facts.len(), PrunedFacts::len)
     }
 
     /// Whether nothing notable has happened.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
     /// Looks up a fact by ID.
-    #[must_use]
     pub fn get(&self, id: FactId) -> Option<&Fact> {
         self.facts.get(id.0 as usize).or_else(|| self.pruned.as_ref()?.get(id))
     }
@@ -146,7 +142,6 @@ impl Facts {
     }
 
     /// The newest fact about an object.
-    #[must_use]
     pub fn newest(&self, kind: Kind, key: &ObjectKey) -> Option<FactId> {
         self.newest.get(&(kind, key.clone())).copied()
     }
@@ -157,13 +152,11 @@ impl Facts {
     }
 
     /// The newest fault on a machine.
-    #[must_use]
     pub fn fault_on(&self, machine: &str) -> Option<FactId> {
         self.faults.get(machine).copied()
     }
 
     /// The nearest fact that caused an event.
-    #[must_use]
     pub fn behind(&self, event: EventId) -> Option<FactId> {
         if event == EventId::NONE {
             return None; // external events have no cause in the simulation
@@ -385,7 +378,6 @@ fn decode_fact_id(numbers: &Chunks<u32, 512>, index: usize) -> Option<FactId> {
 
 impl Facts {
     /// The time of the first fault.
-    #[must_use]
     pub fn first_fault(&self) -> Option<SimTime> {
         let is_fault = |fact: &&Fact| matches!(&fact.what, FactKind::Noted(Note::Fault { .. }));
         self.iter().map(|(_, fact)| fact).find(is_fault).map(|fact| fact.at)
@@ -400,7 +392,6 @@ impl Fact {
     }
 
     /// Whether the fact concerns the given object.
-    #[must_use]
     pub fn is_about(&self, kind: Kind, key: &ObjectKey) -> bool {
         match &self.what {
             FactKind::Changed(change) => change.kind == kind && change.key == *key,

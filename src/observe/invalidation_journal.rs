@@ -37,14 +37,12 @@ pub struct InvalidationJournal {
 impl InvalidationJournal {
     /// The number of the next entry.
     #[inline]
-    #[must_use]
     pub fn position(&self) -> usize {
         self.first + self.entries.len()
     }
 
     /// The entries from `position` on. Returns `None` if some were dropped, in which case anything may have
     /// changed.
-    #[must_use]
     pub fn since(&self, position: usize) -> Option<&[JournalEntry]> {
         self.entries.get(position.checked_sub(self.first)?..)
     }

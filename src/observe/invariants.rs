@@ -62,7 +62,6 @@ pub struct Invariants {
 
 impl Invariants {
     /// The violations so far, in order.
-    #[must_use]
     pub fn violations(&self) -> &[InvariantViolation] {
         &self.violations
     }

@@ -16,7 +16,6 @@ use super::facts::{FactId, Facts};
 pub const TRACE_SCHEMA: u32 = 1;
 
 /// Formats a fact as JSON lines, without trailing newlines.
-#[must_use]
 pub fn trace_lines(facts: &Facts, id: FactId, directory: &Directory) -> Vec<String> {
     let Some(fact) = facts.get(id) else { return Vec::new() };
     let causes: Vec<Value> = facts.causes(id).map(|cause| cause.0.into()).collect();

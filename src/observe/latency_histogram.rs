@@ -20,7 +20,6 @@ impl Latency {
     }
 
     /// The number of recorded durations.
-    #[must_use]
     pub fn count(&self) -> u64 {
         self.count
     }
@@ -35,7 +34,6 @@ impl Latency {
     }
 
     /// The given percentile, rounded up to its bucket's upper bound.
-    #[must_use]
     pub fn percentile(&self, percent: u64) -> Option<Span> {
         let rank = (self.count * percent).div_ceil(100).max(1);
         let mut cumulative = 0;

@@ -174,7 +174,6 @@ pub struct Observation {
 impl Observation {
     /// Creates an empty observation. Without full detail, Events and Leases are counted but not stored, and
     /// facts about individual pods are omitted.
-    #[must_use]
     pub fn new(directory: Directory, detail: Detail) -> Self {
         let brief = detail != Detail::Full;
         Observation {
@@ -218,7 +217,6 @@ impl Observation {
     /// The latest changes.
     #[doc(hidden)]
     #[inline]
-    #[must_use]
     pub fn journal(&self) -> &InvalidationJournal {
         &self.journal
     }
@@ -226,7 +224,6 @@ impl Observation {
     /// The actor that handled the latest event.
     #[doc(hidden)]
     #[inline]
-    #[must_use]
     pub fn last_receiver(&self) -> Slot {
         self.last_receiver
     }
@@ -281,7 +278,6 @@ impl Observation {
 
     /// A counter that increases whenever a predicate's result may have changed.
     #[inline]
-    #[must_use]
     pub fn changes(&self) -> u64 {
         self.changes
     }

@@ -62,7 +62,6 @@ pub struct Delivery {
 
 impl Delivery {
     /// Whether this is a timer, which an actor sends to itself.
-    #[must_use]
     pub fn is_timer(&self) -> bool {
         self.from == self.to
     }
@@ -90,7 +89,6 @@ pub struct MessageLog {
 
 impl MessageLog {
     /// Creates an empty log. With `brief`, nothing is recorded.
-    #[must_use]
     pub fn new(brief: bool) -> Self {
         MessageLog { brief, ..MessageLog::default() }
     }
@@ -106,19 +104,16 @@ impl MessageLog {
     }
 
     /// Looks up a delivery, if it is still in the log.
-    #[must_use]
     pub fn delivery(&self, id: EventId) -> Option<&Delivery> {
         self.deliveries().rev().find(|delivery| delivery.id == id)
     }
 
     /// Looks up a call by its request event, if it is still in the log.
-    #[must_use]
     pub fn call(&self, request: EventId) -> Option<&LoggedCall> {
         self.calls().rev().find(|call| call.note.request == request)
     }
 
     /// The time at which a message was sent, if its cause is still in the log.
-    #[must_use]
     pub fn sent_at(&self, delivery: &Delivery) -> Option<SimTime> {
         self.delivery(delivery.cause).map(|cause| cause.at)
     }

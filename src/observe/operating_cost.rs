@@ -58,7 +58,6 @@ impl OperatingCostTracker {
     }
 
     /// The total downtime up to `now`.
-    #[must_use]
     pub fn downtime(&self, now: SimTime) -> Span {
         let finished =
             self.stretches.iter().fold(Span::ZERO, |sum, (from, to)| sum + to.since(*from));

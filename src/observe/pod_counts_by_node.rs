@@ -43,7 +43,6 @@ pub struct PodState {
 
 impl PodState {
     /// Derives the state from the pod's status.
-    #[must_use]
     pub fn of(pod: &Pod) -> PodState {
         let ready = pod.is_ready();
         let (health, word) = health_and_status(pod, ready);
@@ -103,7 +102,6 @@ pub struct RequestTotals {
 
 impl RequestTotals {
     /// The requests of one pod; zero if it is terminal.
-    #[must_use]
     pub fn of(pod: &Pod) -> RequestTotals {
         if pod.is_terminal() {
             return RequestTotals::default();
@@ -162,7 +160,6 @@ pub struct PodStateGroup {
 
 impl PodStateGroup {
     /// The total requests of all the groups.
-    #[must_use]
     pub fn asked(groups: &[PodStateGroup]) -> RequestTotals {
         groups.iter().map(|group| group.asked).fold(RequestTotals::default(), RequestTotals::and)
     }
@@ -272,7 +269,6 @@ impl PodCountsByNode {
     }
 
     /// The pod groups of one node, sorted by state.
-    #[must_use]
     pub fn on(&self, node: &str) -> &[PodStateGroup] {
         self.nodes.get(node).map_or(&[], |entry| entry.groups.as_slice())
     }

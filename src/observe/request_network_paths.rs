@@ -48,7 +48,6 @@ impl RequestPaths {
     }
 
     /// A client's recorded requests; `None` until its first request finishes.
-    #[must_use]
     pub fn of(&self, client: &str) -> Option<&ClientRequestPaths> {
         self.clients.get(client)
     }

@@ -29,7 +29,6 @@ pub struct ResponseCounts {
 
 impl ResponseCounts {
     /// The total number of requests.
-    #[must_use]
     pub const fn all(self) -> u32 {
         self.served + self.lost
     }
@@ -91,7 +90,6 @@ impl RequestsPerSecond {
     }
 
     /// The counts of the last three seconds, by the machine that should have responded.
-    #[must_use]
     pub fn of_late(&self, now: SimTime) -> OrderedMap<Str, ResponseCounts> {
         let from = (now.as_secs() + 1).saturating_sub(RECENT_SECONDS as u64);
         let mut totals = ByMachine::new();
@@ -106,7 +104,6 @@ impl RequestsPerSecond {
     }
 
     /// The total counts of the last three seconds.
-    #[must_use]
     pub fn sum_of_late(&self, now: SimTime) -> ResponseCounts {
         let from = (now.as_secs() + 1).saturating_sub(RECENT_SECONDS as u64);
         let from = usize::try_from(from).unwrap_or(usize::MAX);

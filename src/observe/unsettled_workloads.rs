@@ -108,7 +108,6 @@ impl Backlog {
     }
 
     /// The number of failing pods and the first of them. User pods come before system pods.
-    #[must_use]
     pub fn failing(&self) -> Option<(usize, &ObjectKey)> {
         self.failing.keys().next().map(|(_, key)| (self.failing.len(), key))
     }

@@ -70,20 +70,17 @@ impl Disks {
     }
 
     /// The number of orders in each database. With several databases, none has all orders.
-    #[must_use]
     pub fn databases(&self) -> Vec<u64> {
         self.orders.values().copied().collect()
     }
 
     /// The number of orders in the database of a manually started container.
-    #[must_use]
     pub fn orders_by_hand(&self, container: &Str) -> Option<u64> {
         self.orders.get(&(StorageLocation::Machine(container.clone()), String::new())).copied()
     }
 
     /// Reads a file as a container sees it, by default the pod's first. Returns `None` if the file does not
     /// exist.
-    #[must_use]
     pub fn read(
         &self,
         model: &CommittedState,

@@ -26,7 +26,6 @@ pub mod shell {
 
     macro_rules! built_in {
         ($($name:ident = $function:ident($($argument:ident: $kind:ty),+) -> $result:ty;)+) => {$(
-            #[must_use]
             pub fn $name($($argument: $kind),+) -> $result {
                 crate::shell::$function(Catalog::built_in(), $($argument),+)
             }
@@ -53,7 +52,6 @@ pub mod shell {
 
     impl FileChanges {
         #[doc(hidden)]
-        #[must_use]
         pub fn unseen(spec: &PodSpec, index: ContainerIndex) -> Self {
             FileChanges::at_start(Catalog::built_in(), spec, index)
         }
@@ -61,7 +59,6 @@ pub mod shell {
 }
 
 /// `prova::runtime::is_listening`.
-#[must_use]
 pub fn listens(container: &crate::api::Container, port: i32) -> Option<bool> {
     crate::rules::listens_on(crate::Catalog::built_in(), container, port)
 }
@@ -136,22 +133,18 @@ pub mod image_facts {
         is_known.then_some(Facts { program, starts, memory, health, needs })
     }
 
-    #[must_use]
     pub fn facts_of(image: &str) -> Option<&'static Facts> {
         FACTS.get(repository(image))
     }
 
-    #[must_use]
     pub fn least_memory(image: &str) -> u64 {
         memory_for_version(Catalog::built_in().program(image).memory, image)
     }
 
-    #[must_use]
     pub fn unbound_memory(image: &str) -> u64 {
         memory_for_version(Catalog::built_in().program(image).default_heap, image)
     }
 
-    #[must_use]
     pub fn heap<'a>(image: &str, told: impl Iterator<Item = &'a str>) -> Option<u64> {
         crate::rules::pretouched_heap(Catalog::built_in(), image, told)
     }
@@ -166,7 +159,6 @@ pub mod image_facts {
             self.program.rejects_settings(image, variables, options)
         }
 
-        #[must_use]
         pub fn lacks(&self, image: &str, program: &str) -> bool {
             self.program.is_executable_removed(image, program)
         }
@@ -178,17 +170,14 @@ pub mod image_options {
     use crate::Catalog;
     use crate::rules::unknown_options;
 
-    #[must_use]
     pub fn begins(image: &str, name: Option<&str>, first: Option<&str>) -> Option<usize> {
         unknown_options::main_args_offset(Catalog::built_in(), image, name, first)
     }
 
-    #[must_use]
     pub fn refused(image: &str, words: &[&str]) -> Option<i32> {
         unknown_options::bad_option_exit_code(Catalog::built_in(), image, words)
     }
 
-    #[must_use]
     pub fn is_misnamed(image: &str, variable: &str) -> bool {
         unknown_options::is_invalid_variable(Catalog::built_in(), image, variable)
     }
@@ -210,7 +199,6 @@ pub mod image_user {
         Number(u32),
     }
 
-    #[must_use]
     pub fn user_of(image: &str) -> Option<ImageUser> {
         crate::rules::default_user(Catalog::built_in(), image).map(|user| match user {
             ImageUserSpec::Root => ImageUser::Root,

@@ -183,19 +183,16 @@ pub enum ProgramModel {
 
 impl Program {
     /// Whether the entry enables `model`.
-    #[must_use]
     pub fn is(&self, model: ProgramModel) -> bool {
         self.models.contains(&model)
     }
 
     /// Whether the program can serve health checks on `port`.
-    #[must_use]
     pub fn has_health_port(&self, port: i32) -> bool {
         self.health_ports.iter().any(|health| i32::from(*health) == port)
     }
 
     /// The setting that opens `port`.
-    #[must_use]
     pub fn switch_of(&self, port: i32) -> Option<&str> {
         let switch = self.port_switches.iter().find(|switch| i32::from(switch.port) == port)?;
         Some(&switch.word)

@@ -98,7 +98,6 @@ impl RepositoryIndex {
 
 impl Catalog {
     /// The catalogue without added entries.
-    #[must_use]
     pub fn built_in() -> &'static Catalog {
         static DEFAULT: Catalog = Catalog { added: None };
         &DEFAULT
@@ -106,7 +105,6 @@ impl Catalog {
 
     /// The built-in catalogue plus `entries`. An added entry fully replaces the built-in one for its
     /// repositories.
-    #[must_use]
     pub fn with(entries: impl IntoIterator<Item = CatalogEntry>) -> Catalog {
         let mut added = AddedEntries { index: RepositoryIndex::default(), texts: Vec::new() };
         for CatalogEntry { program, text } in entries {
@@ -127,13 +125,11 @@ impl Catalog {
     }
 
     /// The program of an image.
-    #[must_use]
     pub fn program(&self, image: &str) -> &Program {
         self.by_repository(repository(image))
     }
 
     /// Like `program`, but treats a mirror path such as `docker/library/NAME` as the official image.
-    #[must_use]
     pub fn mirrored(&self, image: &str) -> &Program {
         let name = repository(image);
         self.by_repository(if name.contains('/') {

@@ -9,7 +9,6 @@ pub struct ContainerIndex(pub u16);
 impl ContainerIndex {
     /// Looks up the container in `spec`.
     #[inline]
-    #[must_use]
     pub fn of(self, spec: &PodSpec) -> Option<&Container> {
         let index = usize::from(self.0);
         match index.checked_sub(spec.init_containers.len()) {
@@ -21,7 +20,6 @@ impl ContainerIndex {
     /// If `runAsNonRoot` is true, returns `Some` with the effective `runAsUser`.
     ///
     /// Source: kubernetes/kubernetes:pkg/securitycontext/util.go `DetermineEffectiveSecurityContext`.
-    #[must_use]
     pub fn must_not_be_root(self, spec: &PodSpec) -> Option<Option<i64>> {
         let setting = |field: &str| self.secured(spec, field);
         let required = setting("runAsNonRoot").and_then(serde_json::Value::as_bool) == Some(true);
@@ -29,7 +27,6 @@ impl ContainerIndex {
     }
 
     /// A field of the container's `securityContext`, falling back to the pod's.
-    #[must_use]
     pub fn secured<'s>(self, spec: &'s PodSpec, field: &str) -> Option<&'s serde_json::Value> {
         if spec.rest.is_empty() {
             return None;
@@ -45,7 +42,6 @@ impl ContainerIndex {
 
     /// Whether this is an init container.
     #[inline]
-    #[must_use]
     pub fn is_init(self, spec: &PodSpec) -> bool {
         usize::from(self.0) < spec.init_containers.len()
     }

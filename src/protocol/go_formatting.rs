@@ -3,7 +3,6 @@
 use serde_json::{Number, Value};
 
 /// Compact JSON as `encoding/json` writes it, with HTML characters escaped.
-#[must_use]
 pub fn to_json(value: &Value) -> String {
     let mut text = String::new();
     for ch in value.to_string().chars() {
@@ -18,7 +17,6 @@ pub fn to_json(value: &Value) -> String {
 }
 
 /// Quotes a string like Go's `%q`.
-#[must_use]
 pub fn quote(text: &str) -> String {
     let mut quoted = String::from('"');
     for c in text.chars() {
@@ -35,7 +33,6 @@ pub fn quote(text: &str) -> String {
 }
 
 /// Formats a value like Go's `%v`.
-#[must_use]
 pub fn print(value: &Value) -> String {
     match value {
         Value::Null => "<nil>".to_owned(),

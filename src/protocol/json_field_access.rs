@@ -109,7 +109,6 @@ fn child<'a>(value: &'a mut Value, key: &str) -> &'a mut Value {
 }
 
 /// Whether Go's `omitempty` leaves the value out.
-#[must_use]
 pub fn is_empty(value: &Value) -> bool {
     match value {
         Value::Null => true,

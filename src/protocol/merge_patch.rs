@@ -19,7 +19,6 @@ pub fn apply(current: &mut Value, patch: &Value) {
 }
 
 /// The patch that turns `original` into `modified`; `{}` when two objects are equal.
-#[must_use]
 pub fn two_way(original: &Value, modified: &Value) -> Value {
     let (Value::Object(old), Value::Object(new)) = (original, modified) else {
         return modified.clone();
@@ -36,7 +35,6 @@ pub fn two_way(original: &Value, modified: &Value) -> Value {
 /// in `original` but not in `modified`.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/jsonmergepatch/patch.go.
-#[must_use]
 pub fn three_way(original: &Value, modified: &Value, current: &Value) -> Value {
     let empty = Value::Object(Map::new());
     let part = |from: &Value, is_deletion| {

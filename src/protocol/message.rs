@@ -70,7 +70,6 @@ pub struct Response {
 
 impl Request {
     /// A request without a body that accepts JSON.
-    #[must_use]
     pub fn new(method: &str, target: impl Into<String>) -> Request {
         let (method, accept) = (method.to_owned(), JSON.to_owned());
         Request { method, target: target.into(), accept, ..Request::default() }
@@ -86,7 +85,6 @@ impl Request {
 
 impl Response {
     /// A response with a JSON body.
-    #[must_use]
     pub fn json(status: u16, body: &Value) -> Response {
         let mut body = body.to_string().into_bytes();
         body.push(b'\n');
@@ -96,7 +94,6 @@ impl Response {
     /// A `Status` failure without details.
     ///
     /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/types.go `Status`.
-    #[must_use]
     pub fn failure(code: u16, reason: &str, message: &str) -> Response {
         let status = serde_json::json!({
             "kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure",

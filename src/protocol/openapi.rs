@@ -27,7 +27,6 @@ pub struct OpenApiResource {
 }
 
 /// The response to `GET /openapi/v3`. Clients cache a document by the hash in its URL.
-#[must_use]
 pub fn index(resources: &[OpenApiResource]) -> Value {
     const SEED: u64 = hash(0xcbf2_9ce4_8422_2325, env!("CARGO_PKG_VERSION").as_bytes());
     let mut hashes = std::collections::BTreeMap::new();
@@ -43,7 +42,6 @@ pub fn index(resources: &[OpenApiResource]) -> Value {
 }
 
 /// The document of one group and version, if any of the resources belongs to it.
-#[must_use]
 pub fn document(group: &str, version: &str, resources: &[OpenApiResource]) -> Option<Value> {
     let (mut paths, mut schemas) = (Map::new(), Schemas(Map::new()));
     for resource in

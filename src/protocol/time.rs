@@ -6,7 +6,6 @@ use prova_kernel::calendar;
 const DAY: i64 = 86_400;
 
 /// Formats a time in UTC: a `Time`, or with `micros` a `MicroTime`.
-#[must_use]
 pub fn format(unix_seconds: i64, micros: Option<u32>) -> String {
     let (year, month, day) = calendar::date(unix_seconds.div_euclid(DAY));
     let rest = unix_seconds.rem_euclid(DAY);
@@ -16,7 +15,6 @@ pub fn format(unix_seconds: i64, micros: Option<u32>) -> String {
 }
 
 /// Parses a time in any zone into Unix seconds and nanoseconds.
-#[must_use]
 pub fn parse(rfc3339: &str) -> Option<(i64, u32)> {
     let (date, rest) = rfc3339.split_once('T')?;
     let [year, month, day] = parse_fixed_width_numbers(date, '-', [4, 2, 2])?;
@@ -44,7 +42,6 @@ pub fn parse(rfc3339: &str) -> Option<(i64, u32)> {
 /// An age with two or three significant digits, as in the column `AGE`.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/duration/duration.go `HumanDuration`.
-#[must_use]
 pub fn human_duration(seconds: i64) -> String {
     if seconds < -1 { "<invalid>".to_owned() } else { human_seconds(seconds.max(0).unsigned_abs()) }
 }

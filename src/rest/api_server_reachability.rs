@@ -38,7 +38,6 @@ pub(crate) fn connection(env: RestContext<'_>) -> ApiConnectivity {
 }
 
 /// Whether a connection to the API is not refused. A request can still hang.
-#[must_use]
 pub fn is_listening(env: RestContext<'_>) -> bool {
     connection(env) != ApiConnectivity::Refused
 }

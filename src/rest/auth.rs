@@ -34,7 +34,6 @@ pub(crate) struct AuthenticatedUser {
 
 /// The users that a kubeconfig for this plan has a context for: the administrator, then the user of
 /// each `use_context` step.
-#[must_use]
 pub fn contexts(plan: &Plan) -> Vec<String> {
     let mut users = vec![ADMIN.to_owned()];
     for step in &plan.steps {

@@ -114,7 +114,6 @@ impl ResponseStream {
 
     /// The last bytes of a stream whose run was rewound: a watch ends with 410, so that its client
     /// lists again.
-    #[must_use]
     pub fn expire(&self) -> Vec<u8> {
         match &self.0 {
             StreamSource::Watch(watch) => watch.expire(),

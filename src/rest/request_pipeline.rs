@@ -14,7 +14,6 @@ use crate::{
 use crate::{health, status_responses, version, watch};
 
 /// Answers a request from the current state of the cluster, which it does not change.
-#[must_use]
 pub fn handle(env: RestContext<'_>, request: &Request) -> Handled {
     match api_server_reachability::connection(env) {
         ApiConnectivity::Refused => return Handled::Refused,

@@ -74,14 +74,12 @@ pub struct Storm {
     pub bugs: Vec<String>,
 }
 
-#[must_use]
 pub fn find_kind(name: &str) -> Option<&'static StormKind> {
     KINDS.iter().find(|kind| kind.name == name)
 }
 
 impl Storm {
     /// Generates the plan for a seed. Injected bugs do not affect generation.
-    #[must_use]
     pub fn generate(&self, seed: u64) -> StormPlan {
         let mut rng = Stream::new(seed, Slot::OUTSIDE, Purpose::named("storm"));
         let mut plan = (self.kind.generate)(&mut rng, self.time);
@@ -90,7 +88,6 @@ impl Storm {
     }
 
     /// Generates and runs the plan for a seed.
-    #[must_use]
     pub fn run_seed(&self, seed: u64) -> StormSeedResult {
         runner::run_generated(self.generate(seed), self.kind.situations).1
     }

@@ -99,12 +99,10 @@ impl StormPlan {
         }
     }
 
-    #[must_use]
     pub fn step_count(&self) -> usize {
         self.steps.len()
     }
 
-    #[must_use]
     pub fn fault_count(&self) -> usize {
         self.steps.iter().filter(|step| step.fault.is_some()).count()
     }

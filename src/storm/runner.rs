@@ -49,7 +49,6 @@ pub struct StormViolation {
 }
 
 impl StormViolation {
-    #[must_use]
     pub fn localized_evidence(&self, lang: Lang) -> &str {
         self.seen_in_turkish.as_ref().filter(|_| lang == Lang::Tr).unwrap_or(&self.seen)
     }

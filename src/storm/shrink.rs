@@ -37,7 +37,6 @@ struct Shrinker<'p> {
 }
 
 /// Shrinks the first violation of a seed; none if it has none.
-#[must_use]
 pub fn shrink(storm: &Storm, seed: u64, progress: &dyn Fn(usize)) -> Option<Counterexample> {
     let (trial, result) = runner::run_generated(storm.generate(seed), &[]);
     let (plan, violation) = (trial.plan, result.violation?);
@@ -187,14 +186,12 @@ impl Shrinker<'_> {
 
 impl Counterexample {
     /// The first whole millisecond at which the violation has happened.
-    #[must_use]
     pub fn violation_time(&self) -> Span {
         let millis = Span::millis(self.violation.at_ns.div_ceil(Span::millis(1).as_nanos()));
         millis.min(self.plan.ending().until)
     }
 
     /// Renders the scenario. `command` is the command that reproduces it.
-    #[must_use]
     pub fn scenario(&self, command: &str, lang: Lang) -> String {
         let args = [
             ("command", command.to_owned()),

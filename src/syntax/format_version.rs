@@ -20,7 +20,6 @@ pub struct NewerFormatVersion {
 
 impl NewerFormatVersion {
     /// The `version` field of a file's tree, if it is above `supported`.
-    #[must_use]
     pub fn from_tree(root: &SyntaxNode, supported: impl Into<i128>) -> Option<NewerFormatVersion> {
         let (version, supported) = (root.get("version")?, supported.into());
         let declared = version.int().filter(|declared| *declared > supported)?;
@@ -28,7 +27,6 @@ impl NewerFormatVersion {
     }
 
     /// Like `from_tree`, for source text. Syntax errors are ignored.
-    #[must_use]
     pub fn from_text(text: &str, supported: impl Into<i128>) -> Option<NewerFormatVersion> {
         let mut files = SourceFiles::new();
         let id = files.add("", text);
@@ -37,7 +35,6 @@ impl NewerFormatVersion {
     }
 
     /// The message of `code` must have the placeholders `{found}` and `{known}`.
-    #[must_use]
     pub fn error(self, code: &'static CodeText, file: FileId) -> Diagnostic {
         let error = Diagnostic::error(code, SourceLocation { file, span: self.span });
         error.arg("found", self.declared.to_string()).arg("known", self.supported.to_string())

@@ -73,7 +73,6 @@ limits! {
 }
 
 /// Formats a byte count as `16 MiB`.
-#[must_use]
 pub fn mebibytes(bytes: usize) -> String {
     format!("{} MiB", bytes / MIB)
 }

@@ -1,13 +1,11 @@
 //! Normalizes Windows paths to use `/` as the separator.
 
 /// Converts backslashes on Windows only; elsewhere they are ordinary file name characters.
-#[must_use]
 pub fn normalize_path(name: &str) -> String {
     if cfg!(windows) { with_slashes(name) } else { name.to_owned() }
 }
 
 /// Also removes the verbatim prefix, which does not allow `/`.
-#[must_use]
 pub fn with_slashes(name: &str) -> String {
     let name = name.replace('\\', "/");
     match name.strip_prefix("//?/") {

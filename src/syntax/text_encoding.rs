@@ -16,7 +16,6 @@ const SAMPLE_BYTES: usize = 4096;
 ///
 /// Never fails: a binary file keeps its zero bytes, which the YAML and RON parsers report with their
 /// location.
-#[must_use]
 pub fn decode(bytes: Vec<u8>) -> DecodedFile {
     let (mut text, guessed_encoding) = match bytes.as_slice() {
         [0xff, 0xfe, 0, 0, rest @ ..] => (decode_utf32(rest, u32::from_le_bytes), None),

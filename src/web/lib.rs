@@ -51,7 +51,6 @@ pub struct Engine {
 impl Engine {
     /// An engine in which nothing is open.
     #[cfg_attr(target_arch = "wasm32", wasm_bindgen(constructor))]
-    #[must_use]
     pub fn new() -> Engine {
         #[cfg(target_arch = "wasm32")]
         std::panic::set_hook(Box::new(|info| drop(PANIC.set(info.to_string()))));
@@ -103,7 +102,6 @@ static PANIC: std::sync::OnceLock<String> = std::sync::OnceLock::new();
 /// The message of the panic that stopped the module. `None` after running out of memory.
 #[cfg(target_arch = "wasm32")]
 #[wasm_bindgen]
-#[must_use]
 pub fn panic_message() -> Option<String> {
     PANIC.get().cloned()
 }

@@ -29,7 +29,6 @@ impl ControllerRevision {
     /// Encodes `template` as revision data.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_utils.go, `getPatch`.
-    #[must_use]
     pub fn data_of(template: &PodTemplateSpec) -> Value {
         let mut json = serde_json::to_value(template).unwrap_or_default();
         if let Some(spec) = json.get_mut("spec") {
@@ -42,7 +41,6 @@ impl ControllerRevision {
     }
 
     /// Returns the stored pod template, or `None` if the data does not contain one.
-    #[must_use]
     pub fn kept_template(&self) -> Option<PodTemplateSpec> {
         let json = self.data.pointer("/spec/template")?;
         let (mut template, mut unknown): (PodTemplateSpec, _) =

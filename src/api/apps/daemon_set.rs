@@ -116,7 +116,6 @@ pub struct DaemonSetStatus {
 
 impl DaemonSet {
     /// Returns the generation of the pod template.
-    #[must_use]
     pub fn template_generation(&self) -> Option<i64> {
         self.metadata.annotations.get(&ANNOTATION_TEMPLATE_GENERATION)?.parse().ok()
     }

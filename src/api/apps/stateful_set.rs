@@ -201,7 +201,6 @@ pub struct StatefulSetStatus {
 
 impl StatefulSetSpec {
     /// Returns the ordinal of the first pod.
-    #[must_use]
     pub fn start(&self) -> i32 {
         self.ordinals.map_or(0, |ordinals| ordinals.start)
     }

@@ -100,7 +100,6 @@ impl Schedule {
     }
 
     /// Returns the first scheduled time after `time`, or `None` if there is none within five years.
-    #[must_use]
     pub fn next(&self, time: UnixSeconds) -> Option<UnixSeconds> {
         match self {
             Schedule::Every(seconds) => Some(time + seconds),
@@ -127,7 +126,6 @@ fn parse_every(text: &str, span: &str) -> Result<Schedule, String> {
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go (`pastActiveDeadline`),
 /// pkg/controller/cronjob/utils.go (`mostRecentScheduleTime`).
-#[must_use]
 pub const fn wrap_like_go_duration(seconds: i64) -> i64 {
     seconds.wrapping_mul(NANOS_PER_SECOND).div_euclid(NANOS_PER_SECOND)
 }

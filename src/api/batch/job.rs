@@ -130,7 +130,6 @@ pub enum PodReplacementPolicy {
 
 impl Job {
     /// Whether the Job has completed or failed.
-    #[must_use]
     pub fn is_finished(&self) -> bool {
         let conditions = &self.status.conditions;
         conditions.is_true(&COMPLETE) || conditions.is_true(&FAILED)
@@ -257,7 +256,6 @@ impl Job {
     }
 
     /// Returns the labels of the pod template.
-    #[must_use]
     pub const fn pod_labels(&self) -> &Labels {
         &self.spec.template.metadata.labels
     }

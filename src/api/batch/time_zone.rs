@@ -62,7 +62,6 @@ enum DayOfYear {
 }
 
 /// The day of the week; 0 is Sunday.
-#[must_use]
 pub const fn weekday(days: i64) -> i64 {
     (days + 4).rem_euclid(7)
 }
@@ -181,7 +180,6 @@ fn parse_transition(text: &str) -> Option<DstTransition> {
 
 impl TimeZone {
     /// Looks up a zone by its IANA name, such as `Europe/Istanbul`.
-    #[must_use]
     pub fn named(name: &str) -> Option<TimeZone> {
         if name == "UTC" || name.is_empty() {
             return Some(TimeZone::default());
@@ -192,7 +190,6 @@ impl TimeZone {
     }
 
     /// Returns the offset in effect at the given time.
-    #[must_use]
     pub fn at(&self, time: UnixSeconds) -> Offset {
         let next = self.transitions.partition_point(|(at, _)| *at <= time);
         let last = self.transitions.last().map_or(UnixSeconds::MIN, |(at, _)| *at);
@@ -213,7 +210,6 @@ impl TimeZone {
     }
 
     /// Converts a Unix time to local time by adding the UTC offset.
-    #[must_use]
     pub fn local(&self, time: UnixSeconds) -> i64 {
         time + i64::from(self.at(time).seconds)
     }
@@ -221,7 +217,6 @@ impl TimeZone {
     /// Converts local time to Unix time. A skipped or repeated local time may use either offset.
     ///
     /// Source: golang/go:src/time/time.go, `Date`.
-    #[must_use]
     pub fn moment(&self, local: i64) -> UnixSeconds {
         let guess = self.at(local);
         let time = local - i64::from(guess.seconds);

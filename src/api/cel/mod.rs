@@ -112,25 +112,21 @@ impl Expression {
     }
 
     /// Returns the unsimulated functions that the expression uses. If there are any, its result is unknown.
-    #[must_use]
     pub fn lacks(&self) -> Vec<String> {
         undeclared_names::unsimulated_functions(&self.tree)
     }
 
     /// Returns the first identifier or function that is neither built in nor in `variables`.
-    #[must_use]
     pub fn undeclared(&self, variables: &[&str]) -> Option<String> {
         undeclared_names::find_undeclared(&self.tree, variables)
     }
 
     /// Returns the first type error, given the types of the policy's variables.
-    #[must_use]
     pub fn mismatch(&self, types: &VariableTypes) -> Option<String> {
         find_type_errors::find_type_error(&self.tree, types)
     }
 
     /// Returns the result type, which may be `dyn`, or `None` if it cannot be inferred.
-    #[must_use]
     pub fn result(&self, types: &VariableTypes) -> InferredType {
         expression_result_type::infer_type(&self.tree, types)
     }
@@ -145,7 +141,6 @@ impl Expression {
 
     /// Returns a lower bound of the cost when `self` is as large as `schema` allows, in the units of
     /// [`BUDGET`].
-    #[must_use]
     pub fn least_cost<S: SchemaSizes>(&self, schema: S) -> u64 {
         cost_estimate::CostEstimator::new(schema).cost(&self.tree)
     }

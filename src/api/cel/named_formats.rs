@@ -86,7 +86,6 @@ fn validate_format(format: &str, text: &str) -> Vec<String> {
 /// only needs text on both sides of the `@`.
 /// Source: kubernetes/kube-openapi:pkg/validation/strfmt; kubernetes/apiextensions-apiserver:
 /// pkg/apiserver/validation/formats.go.
-#[must_use]
 pub fn has_format(text: &str, format: &str) -> bool {
     match format.replace('-', "").as_str() {
         "byte" => text.is_empty() || is_base64(text),
@@ -114,7 +113,6 @@ pub fn has_format(text: &str, format: &str) -> bool {
 /// Converts a string to the CEL value for its format: a timestamp, a duration or bytes.
 ///
 /// Source: kubernetes/apiserver:pkg/cel/common/valuesunstructured.go `UnstructuredToVal`.
-#[must_use]
 pub fn parse_formatted(text: &str, format: &str) -> Value {
     let read = |function: &str, text: &str| timestamps::call(function, &[Value::text(text)])?.ok();
     let found = match format {

@@ -49,7 +49,6 @@ impl RegexCache {
 }
 
 /// Whether the error is for a pattern that Go accepts, such as one with Unicode classes.
-#[must_use]
 pub fn is_unsimulated_regex_error(error: &str) -> bool {
     !error.starts_with(re2_to_regex_lite::ERROR_PREFIX)
 }

@@ -110,37 +110,31 @@ impl From<&Json> for Value {
 
 impl Value {
     /// Creates a string value.
-    #[must_use]
     pub fn text(text: &str) -> Value {
         Value::Text(text.into())
     }
 
     /// Creates an ordered list.
-    #[must_use]
     pub fn list(items: Vec<Value>) -> Value {
         Value::ordered(items, ListSemantics::Listed)
     }
 
     /// Creates a list with the given list semantics.
-    #[must_use]
     pub fn ordered(items: Vec<Value>, order: ListSemantics) -> Value {
         Value::List(Arc::new(ListValue::new(items, order)))
     }
 
     /// Returns the string, or `None` for other types.
-    #[must_use]
     pub fn as_text(&self) -> Option<&str> {
         if let Value::Text(text) = self { Some(text) } else { None }
     }
 
     /// Returns the boolean, or `None` for other types.
-    #[must_use]
     pub const fn as_bool(&self) -> Option<bool> {
         if let Value::Bool(value) = self { Some(*value) } else { None }
     }
 
     /// Converts the value to JSON. Empty optional fields were already dropped during evaluation.
-    #[must_use]
     pub fn to_json(&self) -> Json {
         match self {
             Value::Null | Value::Optional(None) => Json::Null,
@@ -163,7 +157,6 @@ impl Value {
     }
 
     /// Returns the CEL type name.
-    #[must_use]
     pub fn type_name(&self) -> &'static str {
         match self {
             Value::Null => "null_type",
@@ -185,7 +178,6 @@ impl Value {
     /// Whether this is its type's zero value, such as `0`, `''`, `[]` or the start of year 1.
     ///
     /// Source: google/cel-go:common/types `IsZeroValue`.
-    #[must_use]
     pub fn is_zero(&self) -> bool {
         match self {
             Value::Null => true,
@@ -203,7 +195,6 @@ impl Value {
     }
 
     /// Compares two values. Returns `None` if they are not comparable.
-    #[must_use]
     pub fn compare(&self, other: &Value) -> Option<Ordering> {
         match (self, other) {
             (Value::Bool(a), Value::Bool(b)) => Some(a.cmp(b)),

@@ -52,13 +52,11 @@ pub use crate::aliases::custom_resources::*;
 const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
 
 /// Whether a kind is validated by a user-supplied CRD.
-#[must_use]
 pub fn is_defined_by_crd(kind: Kind) -> bool {
     matches!(kind, Kind::Custom(_)) && kind.group() != GROUP
 }
 
 /// Whether two kinds are equal and have the same API version.
-#[must_use]
 pub fn is_same_version(kind: Kind, other: Kind) -> bool {
     kind == other && kind.api_version() == other.api_version()
 }
@@ -76,7 +74,6 @@ fn find_schema<'a>(definition: &'a Unstructured, object: &Object) -> Option<&'a 
 }
 
 /// Whether status is a subresource, and so is not written together with the rest of the object.
-#[must_use]
 pub fn has_status_subresource(definition: &Unstructured, object: &Object) -> bool {
     let status =
         find_version(definition, object).and_then(|entry| entry.pointer("/subresources/status"));
@@ -101,7 +98,6 @@ pub fn prune_and_default(definition: &Unstructured, object: &mut Object) -> Vec<
 }
 
 /// Validates an object against its CRD. On update, errors in unchanged values are ignored (ratcheting).
-#[must_use]
 pub fn check(definition: &Unstructured, new: &Object, old: Option<&Object>) -> Vec<FieldError> {
     let Some(schema) = find_schema(definition, new) else { return Vec::new() };
     let (new, old) = (new.to_json(), old.map(Object::to_json));

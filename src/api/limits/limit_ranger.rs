@@ -64,7 +64,6 @@ impl LimitRange {
     }
 
     /// Returns the reason to reject an object, or `None` if it is within the limits.
-    #[must_use]
     pub fn refusal(&self, object: &Object) -> Option<String> {
         let mut violations = Vec::new();
         for item in &self.spec.limits {

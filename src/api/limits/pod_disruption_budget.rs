@@ -82,7 +82,6 @@ pub struct PodDisruptionBudgetStatus {
 
 impl PodDisruptionBudget {
     /// Whether the budget covers `pod`.
-    #[must_use]
     pub fn selects(&self, pod: &Pod) -> bool {
         self.metadata.namespace == pod.metadata.namespace
             && self

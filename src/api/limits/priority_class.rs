@@ -96,7 +96,6 @@ pub const SYSTEM_CRITICAL_PRIORITY: i32 = 2 * HIGHEST_USER_DEFINABLE_PRIORITY;
 
 impl Pod {
     /// Whether the pod has a system-critical priority.
-    #[must_use]
     pub fn has_critical_priority(&self) -> bool {
         self.spec.priority >= SYSTEM_CRITICAL_PRIORITY
     }
@@ -104,7 +103,6 @@ impl Pod {
     /// Whether the pod has critical priority or is a static pod. The kubelet never evicts such pods.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/types/pod_update.go, `IsCriticalPod`.
-    #[must_use]
     pub fn is_critical(&self) -> bool {
         let annotations = &self.metadata.annotations;
         let is_static = || {

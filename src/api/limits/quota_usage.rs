@@ -54,7 +54,6 @@ fn object_count_resource(kind: Kind) -> Str {
 }
 
 /// Whether objects of `kind` can consume the quota resource `name`.
-#[must_use]
 pub fn is_used_by(name: &str, kind: Kind) -> bool {
     if name.starts_with("count/") {
         return name == object_count_resource(kind);
@@ -81,7 +80,6 @@ fn count_quantity(number: usize) -> Quantity {
 }
 
 /// Returns the quota usage of an object.
-#[must_use]
 pub fn usage(object: &Object, now: Time) -> ResourceList {
     let kind = object.kind();
     let mut used = ResourceList::from([(object_count_resource(kind), count_quantity(1))]);
@@ -186,7 +184,6 @@ const VOLUME_ATTRIBUTES: &str = "VolumeAttributesClass";
 
 impl ResourceQuota {
     /// Whether `object` matches the quota's scopes.
-    #[must_use]
     pub fn counts(&self, object: &Object) -> bool {
         self.scope_requirements().all(|scope| {
             if let Object::Pod(pod) = object {
@@ -200,7 +197,6 @@ impl ResourceQuota {
     }
 
     /// Returns the total usage of `objects` for the resources that the quota limits.
-    #[must_use]
     pub fn used_by(&self, objects: impl Iterator<Item = Object>, now: Time) -> ResourceList {
         let zero = |name: &Str| (name.clone(), Quantity::default());
         let mut used: ResourceList = self.spec.hard.keys().map(zero).collect();

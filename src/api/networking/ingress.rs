@@ -64,7 +64,6 @@ pub struct IngressBackend {
 
 impl IngressBackend {
     /// Resolves the port number, or returns `None` if the Service has no such port.
-    #[must_use]
     pub fn port_of(&self, service: &Service) -> Option<i32> {
         let mut ports = service.spec.ports.iter();
         let found = ports.find(|port| match &self.port {
@@ -143,7 +142,6 @@ impl IngressBackendJson {
 
 impl IngressRules {
     /// Parses a stored Ingress. Returns `None` if it is malformed.
-    #[must_use]
     pub fn of(ingress: &Unstructured) -> Option<Self> {
         let spec: IngressSpec = json_deserializer::read(ingress.at("/spec")?).ok()?;
         let key = ingress.metadata.key();
@@ -177,7 +175,6 @@ type IngressScore = (u8, bool, usize);
 impl PathRule {
     /// Scores a request by host specificity, then exact path, then path length. Returns `None` if it does not
     /// match.
-    #[must_use]
     pub fn fits(&self, host: &str, path: &str) -> Option<IngressScore> {
         let host = match self.host.strip_prefix("*.") {
             _ if self.host.is_empty() => 0,
@@ -200,7 +197,6 @@ impl PathRule {
 }
 
 /// Finds the best rule for a request. The Ingresses must be sorted by age.
-#[must_use]
 pub fn rule_for<'r>(
     ingresses: impl Iterator<Item = &'r IngressRules> + Clone,
     (host, path): (&str, &str),

@@ -128,7 +128,6 @@ fn or_tcp(protocol: &str) -> &str {
 
 impl PolicyRules {
     /// Parses a stored NetworkPolicy. Returns `None` if it is malformed.
-    #[must_use]
     pub fn of(policy: &Unstructured) -> Option<Self> {
         let spec: NetworkPolicySpec = json_deserializer::read(policy.at("/spec")?).ok()?;
         // Source: kubernetes/kubernetes:pkg/apis/networking/v1/defaults.go `SetDefaults_NetworkPolicy`.
@@ -148,13 +147,11 @@ impl PolicyRules {
 
     /// Whether the policy isolates pods with these labels in its namespace, so that only explicitly allowed
     /// connections pass in this direction.
-    #[must_use]
     pub fn isolates(&self, direction: PolicyDirection, labels: &Labels) -> bool {
         self.rules(direction).is_some() && self.pods.matches(labels)
     }
 
     /// Whether any rule allows a connection to or from `other`.
-    #[must_use]
     pub fn lets(
         &self,
         direction: PolicyDirection,
@@ -170,7 +167,6 @@ impl PolicyRules {
     }
 
     /// Whether any rule of this direction depends on the peer.
-    #[must_use]
     pub fn asks_who(&self, direction: PolicyDirection) -> bool {
         let mut rules = self.rules(direction).into_iter().flatten();
         rules.any(|rule| rule.peers.as_ref().is_some_and(|peers| !peers.is_empty()))

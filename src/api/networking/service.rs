@@ -60,7 +60,6 @@ impl ServiceSpec {
     pub const HEADLESS: &'static str = "None";
 
     /// Whether clients get the pods' own addresses.
-    #[must_use]
     pub fn is_headless(&self) -> bool {
         self.cluster_ip == Self::HEADLESS
     }
@@ -212,7 +211,6 @@ fn is_zero(port: &i32) -> bool {
 /// Returns the key of the cluster DNS Service, as named by kubeadm.
 ///
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
-#[must_use]
 pub fn dns_service() -> ObjectKey {
     ObjectKey {
         namespace: well_known_constants::NS_KUBE_SYSTEM,

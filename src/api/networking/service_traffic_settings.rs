@@ -35,13 +35,11 @@ impl Service {
     }
 
     /// `externalTrafficPolicy: Local`: connections from outside go to pods of the node they reach.
-    #[must_use]
     pub fn keeps_outside_local(&self) -> bool {
         self.spec_string("externalTrafficPolicy") == Some("Local")
     }
 
     /// `internalTrafficPolicy: Local`: connections from a node go to its own pods only.
-    #[must_use]
     pub fn keeps_inside_local(&self) -> bool {
         self.spec_string("internalTrafficPolicy") == Some("Local")
     }
@@ -95,7 +93,6 @@ impl Service {
     }
 
     /// Returns the session affinity timeout, or `None` without `ClientIP` affinity.
-    #[must_use]
     pub fn affinity(&self) -> Option<Span> {
         if self.spec.session_affinity != "ClientIP" {
             return None;
@@ -105,7 +102,6 @@ impl Service {
     }
 
     /// Whether the Service accepts external traffic through node ports or `externalIPs`.
-    #[must_use]
     pub fn is_on_nodes(&self) -> bool {
         let addresses = || self.metadata.rest.at("/spec/externalIPs").and_then(Value::as_array);
         matches!(self.spec.kind, ServiceType::NodePort | ServiceType::LoadBalancer)
@@ -113,7 +109,6 @@ impl Service {
     }
 
     /// Returns the in-cluster Service that an `ExternalName` points to, if any.
-    #[must_use]
     pub fn alias_inside(&self) -> Option<ObjectKey> {
         if self.spec.kind != ServiceType::ExternalName {
             return None;
@@ -142,7 +137,6 @@ impl Service {
     /// Whether `topology-mode: Auto` is set, which allocates endpoints to zones in proportion to CPU.
     ///
     /// Source: kubernetes/endpointslice:utils.go `hintsEnabled`.
-    #[must_use]
     pub fn shares_out_by_zone(&self) -> bool {
         let annotations = &self.metadata.annotations;
         let mode = TOPOLOGY_MODE.iter().find_map(|key| annotations.get(key));
@@ -153,7 +147,6 @@ impl Service {
     /// of `PreferSameZone`. `topology-mode: Auto` overrides it.
     ///
     /// Source: kubernetes/endpointslice:trafficdist/trafficdist.go.
-    #[must_use]
     pub fn hints_for(&self, endpoint: &Endpoint) -> Hints {
         let for_node = match self.spec_string("trafficDistribution") {
             Some("PreferSameNode") => true,
@@ -209,38 +202,32 @@ pub struct HintTarget {
 
 impl Hints {
     /// A hint for one zone.
-    #[must_use]
     pub fn for_zone(zone: &Str) -> Self {
         let for_zones = vec![HintTarget { name: zone.clone() }];
         Hints(Some(Arc::new(EndpointHints { for_zones, ..EndpointHints::default() })))
     }
 
     /// Returns the zone hints.
-    #[must_use]
     pub fn zones(&self) -> &[HintTarget] {
         self.0.as_deref().map_or(&[], |hints| &hints.for_zones)
     }
 
     /// Returns the node hints.
-    #[must_use]
     pub fn nodes(&self) -> &[HintTarget] {
         self.0.as_deref().map_or(&[], |hints| &hints.for_nodes)
     }
 
     /// Whether there are no hints.
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
     /// Whether the hints include `node`, or `None` if there are no node hints.
-    #[must_use]
     pub fn is_for_node(&self, node: &str) -> Option<bool> {
         contains_target(&self.0.as_ref()?.for_nodes, node)
     }
 
     /// Whether the hints include `zone`, or `None` if there are no zone hints.
-    #[must_use]
     pub fn is_for_zone(&self, zone: &str) -> Option<bool> {
         contains_target(&self.0.as_ref()?.for_zones, zone)
     }

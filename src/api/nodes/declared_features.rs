@@ -23,7 +23,6 @@ pub const DECLARED: [Str; 4] = [
 ];
 
 /// Returns the features that a node must declare to run the pod.
-#[must_use]
 pub fn required_features(spec: &PodSpec) -> Vec<Str> {
     let restarts_all = |list: &str, index: usize| {
         let rules = spec.rest.at(&format!("/{list}/{index}/restartPolicyRules"));

@@ -52,7 +52,6 @@ pub struct DeviceTaintSelector {
 
 impl DeviceTaintRule {
     /// Whether the rule selects a device.
-    #[must_use]
     pub fn means(&self, id: &DeviceId) -> bool {
         self.spec.device_selector.as_ref().is_some_and(|selector| {
             let parts = [

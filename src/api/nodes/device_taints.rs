@@ -38,7 +38,6 @@ pub struct DeviceToleration {
 
 impl DeviceToleration {
     /// Parses the tolerations of a device request.
-    #[must_use]
     pub fn of(request: &Value) -> Vec<DeviceToleration> {
         request
             .get("tolerations")
@@ -47,7 +46,6 @@ impl DeviceToleration {
     }
 
     /// Whether this toleration matches `taint`.
-    #[must_use]
     pub fn tolerates(&self, taint: &DeviceTaint) -> bool {
         (self.effect.is_empty() || self.effect == taint.effect)
             && (self.key.is_empty() || self.key == taint.key)
@@ -56,7 +54,6 @@ impl DeviceToleration {
 }
 
 /// Returns a device's taints from its slice `entry` and from matching rules.
-#[must_use]
 pub fn taints_of(id: &DeviceId, entry: &Value, rules: &[&Object]) -> Vec<DeviceTaint> {
     let listed = entry.get("taints").and_then(|json| json_deserializer::read(json).ok());
     let mut taints: Vec<DeviceTaint> = listed.unwrap_or_default();
@@ -66,7 +63,6 @@ pub fn taints_of(id: &DeviceId, entry: &Value, rules: &[&Object]) -> Vec<DeviceT
 }
 
 /// Whether a request with these tolerations can get a device with these taints.
-#[must_use]
 pub fn can_be_allocated(taints: &[DeviceTaint], tolerations: &[DeviceToleration]) -> bool {
     let mut blocking =
         taints.iter().filter(|taint| ["NoSchedule", NO_EXECUTE].contains(&&*taint.effect));

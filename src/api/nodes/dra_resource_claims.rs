@@ -103,7 +103,6 @@ impl DriverDevices {
     ///
     /// Simplified: a real driver adds five random characters to the name and splits many devices across
     /// several slices.
-    #[must_use]
     pub fn slice(&self, node: &str) -> Option<Object> {
         let driver = self.driver.as_str();
         let pool = serde_json::json!({"name": node, "generation": 1, "resourceSliceCount": 1});
@@ -117,14 +116,12 @@ impl DriverDevices {
 }
 
 /// The device claims of a pod.
-#[must_use]
 pub fn pod_claims(pod: &Pod) -> Vec<PodClaim> {
     let claims = pod.spec.rest.get("resourceClaims");
     claims.and_then(|json| json_deserializer::read(json).ok()).unwrap_or_default()
 }
 
 /// Whether a claim was generated for this `resourceClaims` entry of the pod.
-#[must_use]
 pub fn is_generated_for(claim: &Object, pod: &Pod, pod_claim: &PodClaim) -> bool {
     let meta = claim.meta();
     claim.kind() == Kind::ResourceClaim
@@ -133,7 +130,6 @@ pub fn is_generated_for(claim: &Object, pod: &Pod, pod_claim: &PodClaim) -> bool
 }
 
 /// Whether a claim was created for the pod's extended resources.
-#[must_use]
 pub fn is_extended_claim_of(claim: &Object, pod: &Pod) -> bool {
     let meta = claim.meta();
     claim.kind() == Kind::ResourceClaim
@@ -142,14 +138,12 @@ pub fn is_extended_claim_of(claim: &Object, pod: &Pod) -> bool {
 }
 
 /// Returns a claim's allocation, or `None` if it is not allocated.
-#[must_use]
 pub fn claim_allocation(claim: &Object) -> Option<AllocationResult> {
     let allocation = claim.meta().rest.at("/status/allocation")?;
     json_deserializer::read(allocation).ok()
 }
 
 /// Returns the UIDs of the pods for which a claim is reserved.
-#[must_use]
 pub fn reserved_for(claim: &Object) -> Vec<Uid> {
     let consumers = claim.meta().rest.at("/status/reservedFor").and_then(Value::as_array);
     let uid = |json: &Value| Uid::deserialize(json.get("uid")?).ok();
@@ -157,13 +151,11 @@ pub fn reserved_for(claim: &Object) -> Vec<Uid> {
 }
 
 /// Whether a claim can be reserved for another pod.
-#[must_use]
 pub fn can_be_reserved(claim: &Object) -> bool {
     reserved_for(claim).len() < RESERVED_MAX
 }
 
 /// Returns a copy of the claim with the given status.
-#[must_use]
 pub fn with_status(claim: &Object, status: Option<Value>) -> Object {
     let mut claim = claim.clone();
     claim.meta_mut().rest.set("status", status);
@@ -171,14 +163,12 @@ pub fn with_status(claim: &Object, status: Option<Value>) -> Object {
 }
 
 /// Builds the `reservedFor` entry for a pod.
-#[must_use]
 pub fn reservation(pod: &Pod) -> Value {
     let uid = pod.metadata.uid.to_string();
     serde_json::json!({"resource": "pods", "name": pod.metadata.name.as_str(), "uid": uid})
 }
 
 /// Returns the key of the claim that an entry references by name, or `None` if it uses a template.
-#[must_use]
 pub fn referenced_claim(pod: &Pod, pod_claim: &PodClaim) -> Option<ObjectKey> {
     let name = &pod_claim.resource_claim_name;
     (!name.is_empty()).then(|| ObjectKey::new(pod.metadata.namespace.clone(), name.clone()))

@@ -56,7 +56,6 @@ pub enum TaintEffect {
 
 impl TaintEffect {
     /// Returns the effect's name in the API.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             TaintEffect::NoSchedule => "NoSchedule",

@@ -40,7 +40,6 @@ pub struct RequiredNodeAffinity {
 
 impl RequiredNodeAffinity {
     /// Extracts the node requirements of `spec`.
-    #[must_use]
     pub fn of(spec: &PodSpec) -> Self {
         let affinity =
             spec.affinity.as_ref().filter(|affinity| required_selector(affinity).is_some());
@@ -52,13 +51,11 @@ impl RequiredNodeAffinity {
     }
 
     /// Whether every node is allowed.
-    #[must_use]
     pub fn allows_all(&self) -> bool {
         self.node_selector.is_empty() && self.terms.is_none()
     }
 
     /// Whether the node with this name and these labels is allowed.
-    #[must_use]
     pub fn matches(&self, name: &str, labels: &Labels) -> bool {
         if !labels.contains_all(&self.node_selector) {
             return false;
@@ -73,7 +70,6 @@ impl RequiredNodeAffinity {
     /// term that requires two different names matches nothing.
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeaffinity, `PreFilter`.
-    #[must_use]
     pub fn named_nodes(&self) -> Option<Vec<crate::api::Str>> {
         let (affinity, _) = self.terms.as_ref()?;
         let terms = &required_selector(affinity)?.node_selector_terms;
@@ -118,7 +114,6 @@ fn usable_terms(selector: &NodeSelector) -> Vec<usize> {
 
 impl NodeSelector {
     /// Whether one of the terms matches the node.
-    #[must_use]
     pub fn matches(&self, name: &str, labels: &Labels) -> bool {
         usable_terms(self)
             .iter()
@@ -126,7 +121,6 @@ impl NodeSelector {
     }
 
     /// Returns the selector's validation errors.
-    #[must_use]
     pub fn errors(&self) -> Vec<NodeSelectorError> {
         let terms = self.node_selector_terms.iter().enumerate();
         terms.flat_map(|(i, term)| term.errors(&format!("nodeSelectorTerms[{i}]"))).collect()
@@ -135,13 +129,11 @@ impl NodeSelector {
 
 impl NodeSelectorTerm {
     /// Whether there is no requirement: such a term matches nothing.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.match_expressions.is_empty() && self.match_fields.is_empty()
     }
 
     /// Whether all requirements hold for the node; the term must be well formed.
-    #[must_use]
     pub fn matches(&self, name: &str, labels: &Labels) -> bool {
         !self.is_empty()
             && self.match_expressions.iter().all(|requirement| requirement.matches(labels))
@@ -152,7 +144,6 @@ impl NodeSelectorTerm {
     }
 
     /// Returns the term's validation errors, with field paths under `path`.
-    #[must_use]
     pub fn errors(&self, path: &str) -> Vec<NodeSelectorError> {
         let mut errors = Vec::new();
         for (i, requirement) in self.match_expressions.iter().enumerate() {
@@ -173,7 +164,6 @@ impl NodeSelectorTerm {
 
 impl PreferredSchedulingTerm {
     /// Whether the term can add to a node's score at all.
-    #[must_use]
     pub fn counts(&self) -> bool {
         self.weight != 0 && !self.preference.is_empty()
     }
@@ -182,14 +172,12 @@ impl PreferredSchedulingTerm {
 /// The sum of the weights of the preferred terms that match the node.
 ///
 /// Source: k8s.io/component-helpers `PreferredSchedulingTerms.Score`.
-#[must_use]
 pub fn preferred_weight(terms: &[PreferredSchedulingTerm], name: &str, labels: &Labels) -> i64 {
     let matching = terms.iter().filter(|t| t.counts() && t.preference.matches(name, labels));
     matching.map(|term| i64::from(term.weight)).sum()
 }
 
 /// Returns the validation errors of preferred terms, skipping empty and zero-weight ones.
-#[must_use]
 pub fn preferred_errors(terms: &[PreferredSchedulingTerm]) -> Vec<NodeSelectorError> {
     let effective = terms.iter().enumerate().filter(|(_, term)| term.counts());
     effective.flat_map(|(i, term)| term.preference.errors(&format!("[{i}]"))).collect()
@@ -197,7 +185,6 @@ pub fn preferred_errors(terms: &[PreferredSchedulingTerm]) -> Vec<NodeSelectorEr
 
 impl Operator {
     /// Parses a node selector operator.
-    #[must_use]
     pub fn named(name: &str) -> Option<Operator> {
         Some(match name {
             "In" => Operator::In,
@@ -243,7 +230,6 @@ pub fn checked_requirement(
 }
 
 /// Builds the error for an unknown operator.
-#[must_use]
 pub fn unsupported_operator(path: &str) -> NodeSelectorError {
     NodeSelectorError {
         field: format!("{path}.operator"),

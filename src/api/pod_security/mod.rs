@@ -95,7 +95,6 @@ const NEVER: u32 = u32::MAX;
 
 /// Returns a pod's violations in upstream's order. `pod` is the JSON of a pod or template, and `newest` is
 /// the latest known minor version.
-#[must_use]
 pub fn violations(pod: &Value, standard: Standard, newest: u32) -> Vec<PodSecurityViolation> {
     if standard.level == SecurityLevel::Privileged {
         return Vec::new();

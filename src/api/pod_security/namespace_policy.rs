@@ -83,7 +83,6 @@ fn parse_minor_version(text: &str) -> Option<u32> {
 
 impl NamespacePolicy {
     /// Parses the policy and returns any label errors. The warn level defaults to the enforce level.
-    #[must_use]
     pub fn read(labels: &Labels) -> (NamespacePolicy, Vec<FieldError>) {
         // Fast path: this runs for every new pod, and most namespaces have no policy.
         if !labels.iter().any(|(name, _)| name.starts_with(PREFIX)) {
@@ -108,7 +107,6 @@ impl NamespacePolicy {
     }
 
     /// Whether pods that were allowed `before` may be forbidden now.
-    #[must_use]
     pub fn is_stricter_than(&self, before: &NamespacePolicy) -> bool {
         let (new, before) = (self.enforce, before.enforce);
         let is_relaxed = new.version == before.version && new.level <= before.level;
@@ -117,7 +115,6 @@ impl NamespacePolicy {
 }
 
 /// Validates a namespace's Pod Security labels. Errors that are unchanged from `before` are ignored.
-#[must_use]
 pub fn label_errors(labels: &Labels, before: Option<&Labels>) -> Vec<FieldError> {
     let errors = NamespacePolicy::read(labels).1;
     let unchanged = before.is_some_and(|before| NamespacePolicy::read(before).1 == errors);
@@ -128,7 +125,6 @@ pub fn label_errors(labels: &Labels, before: Option<&Labels>) -> Vec<FieldError>
 ///
 /// Simplified: ephemeral containers are never added.
 /// Source: `isSignificantPodUpdate`.
-#[must_use]
 pub fn changes_images(pod: &Pod, before: &Pod) -> bool {
     let differ = |new: &[Container], before: &[Container]| {
         let mut pairs = new.iter().zip(before);
@@ -142,7 +138,6 @@ pub fn changes_images(pod: &Pod, before: &Pod) -> bool {
 /// compliant pod. Checks at most `limit` pods, starting with one per controller.
 ///
 /// Source: `EvaluatePodsInNamespace`, `prioritizePods`, `decoratePodWarnings`.
-#[must_use]
 pub fn existing_pod_warnings(
     (namespace, enforced): (&str, Standard),
     pods: &[&Pod],

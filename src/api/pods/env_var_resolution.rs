@@ -32,13 +32,11 @@ fn literal_env_var(name: String, value: &str) -> EnvVar {
 
 impl Object {
     /// Returns the value of a key in a ConfigMap or Secret.
-    #[must_use]
     pub fn text_of(&self, key: &str) -> Option<String> {
         data_value(self, key)
     }
 
     /// Returns all values of a ConfigMap or Secret, or nothing for other kinds.
-    #[must_use]
     pub fn texts(&self) -> Vec<String> {
         data_keys(self).into_iter().filter_map(|key| data_value(self, key)).collect()
     }

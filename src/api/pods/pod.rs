@@ -173,7 +173,6 @@ impl PodSpec {
     /// The quality-of-service class that follows from requests and limits.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/helper/qos/qos.go.
-    #[must_use]
     pub fn qos_class(&self) -> QosClass {
         if let Some(class) = self.pod_level_qos_class() {
             return class;
@@ -292,7 +291,6 @@ impl PodSpec {
     /// has a port with that name and protocol.
     ///
     /// Source: kubernetes/endpointslice:utils.go `findPort`.
-    #[must_use]
     pub fn resolve_port(&self, target: &IntOrString, protocol: &str) -> Option<i32> {
         let name = match target {
             IntOrString::Int(number) => return Some(*number),

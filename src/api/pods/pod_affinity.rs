@@ -53,7 +53,6 @@ pub struct PodAffinityTerm {
 
 impl PodAffinity {
     /// Whether any term can match pods in other namespaces.
-    #[must_use]
     pub fn crosses_namespaces(&self) -> bool {
         let preferred = self.preferred_during_scheduling_ignored_during_execution.iter();
         let preferred = preferred.map(|weighted| &weighted.pod_affinity_term);
@@ -69,7 +68,6 @@ impl PodAffinityTerm {
     ///
     /// Source: kubernetes/kube-scheduler:framework/types.go, `AffinityTerm.Matches`;
     /// kubernetes/kubernetes:pkg/registry/core/pod/strategy.go, `applyMatchLabelKeys…`.
-    #[must_use]
     pub fn matches(
         &self,
         owner: &Pod,

@@ -111,7 +111,6 @@ pub struct SourceRef {
 
 impl Container {
     /// Whether the value of any environment variable comes from a ConfigMap or Secret.
-    #[must_use]
     pub fn reads_sources(&self) -> bool {
         let from_key = |source: &Arc<EnvVarSource>| {
             source.config_map_key_ref.is_some() || source.secret_key_ref.is_some()

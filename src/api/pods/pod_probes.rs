@@ -179,7 +179,6 @@ impl Container {
     /// Resolves the port of a probe or hook. Returns `None` if the container has no such port.
     ///
     /// Source: kubernetes/kubernetes:pkg/probe/util.go `ResolveContainerPort`.
-    #[must_use]
     pub fn resolve_port(&self, port: &IntOrString) -> Option<i32> {
         match port {
             IntOrString::Int(number) => Some(*number),
@@ -191,13 +190,11 @@ impl Container {
     }
 
     /// Returns the `postStart` hook.
-    #[must_use]
     pub fn post_start(&self) -> Option<&LifecycleHandler> {
         self.lifecycle.as_deref()?.post_start.as_ref()
     }
 
     /// Returns the `preStop` hook.
-    #[must_use]
     pub fn pre_stop(&self) -> Option<&LifecycleHandler> {
         self.lifecycle.as_deref()?.pre_stop.as_ref()
     }

@@ -49,13 +49,11 @@ impl<T> From<T> for OptionalBox<T> {
 
 impl<T> OptionalBox<T> {
     /// Whether the value is unset.
-    #[must_use]
     pub const fn is_none(&self) -> bool {
         self.0.is_none()
     }
 
     /// The value, if there is one.
-    #[must_use]
     pub fn get(&self) -> Option<&T> {
         self.0.as_deref()
     }
@@ -67,7 +65,6 @@ pub const INFEASIBLE: Str = arcstr::literal!("Infeasible");
 pub const DEFERRED: Str = arcstr::literal!("Deferred");
 
 /// Whether this is a resize condition, which only the kubelet sets and removes.
-#[must_use]
 pub fn is_resize_condition(condition: &str) -> bool {
     [well_known_constants::POD_RESIZE_PENDING, well_known_constants::POD_RESIZE_IN_PROGRESS]
         .iter()
@@ -86,7 +83,6 @@ fn max_resources(base: &ResourceList, other: &ResourceList) -> ResourceList {
 
 impl Container {
     /// Whether the container's `resizePolicy` requires a restart when `resource` changes.
-    #[must_use]
     pub fn restarts_for(spec: &PodSpec, index: usize, resource: &str) -> bool {
         let policies = spec.rest.at(&match index.checked_sub(spec.init_containers.len()) {
             None => format!("/initContainers/{index}/resizePolicy"),
@@ -135,7 +131,6 @@ impl Pod {
     }
 
     /// Whether the status reports container resources, which it does after a resize.
-    #[must_use]
     pub fn tells_resources(&self) -> bool {
         let status = &self.status;
         let mut statuses = status.container_statuses.iter().chain(&status.init_container_statuses);
@@ -144,7 +139,6 @@ impl Pod {
 
     /// Returns the spec used for scheduling and quota: the maximum of desired, allocated and actual
     /// resources. An infeasible resize is ignored.
-    #[must_use]
     pub fn counted_spec(&self) -> Cow<'_, PodSpec> {
         if !self.tells_resources() {
             return Cow::Borrowed(&self.spec);

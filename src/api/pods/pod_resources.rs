@@ -37,7 +37,6 @@ fn is_pod_level_resource(name: &str) -> bool {
 
 impl PodSpec {
     /// Whether the pod sets pod-level requests or limits.
-    #[must_use]
     pub fn states_resources(&self) -> bool {
         !self.pod_level_resources("requests").is_empty()
             || !self.pod_level_resources("limits").is_empty()
@@ -78,7 +77,6 @@ impl PodSpec {
     }
 
     /// The requests of the whole pod.
-    #[must_use]
     pub fn requests(&self) -> ResourceList {
         let mut sum = self.aggregate_containers(|container| &container.resources.requests);
         // A missing request defaults to the limit.
@@ -91,7 +89,6 @@ impl PodSpec {
     }
 
     /// The limits of the whole pod; the overhead counts only where there is a limit.
-    #[must_use]
     pub fn limits(&self) -> ResourceList {
         let mut sum = self.aggregate_containers(|container| &container.resources.limits);
         sum.extend(self.pod_level_resources("limits"));
@@ -106,7 +103,6 @@ impl PodSpec {
     /// Returns the pod's total memory limit, or `None` if any container is unlimited.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/cm/helpers_linux.go `ResourceConfigForPod`.
-    #[must_use]
     pub fn memory_bound(&self) -> Option<Quantity> {
         let has_limit =
             |list: &ResourceList| list.get("memory").is_some_and(|amount| amount.nano > 0);
@@ -119,7 +115,6 @@ impl PodSpec {
     /// Returns the bytes by which the pod-level memory request exceeds the containers' total.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/qos/helpers.go `remainingPodMemReqPerContainer`.
-    #[must_use]
     pub fn unshared_memory(&self) -> i64 {
         let Some(pod_level) = self.pod_level_resources("requests").get("memory").copied() else {
             return 0;
@@ -154,7 +149,6 @@ impl Container {
     /// Returns the container with its missing limits set to the pod-level limits.
     ///
     /// Simplified: each container can use the full limit, whereas upstream they share it.
-    #[must_use]
     pub fn bounded_by(&self, spec: &PodSpec) -> Cow<'_, Container> {
         let pod_level = spec.pod_level_resources("limits");
         if pod_level.is_empty() {

@@ -125,7 +125,6 @@ pub struct ContainerState {
 
 impl ContainerState {
     /// Whether no state is set.
-    #[must_use]
     pub const fn is_unset(&self) -> bool {
         self.waiting.is_none() && self.running.is_none() && self.terminated.is_none()
     }
@@ -169,21 +168,18 @@ pub struct ContainerStateTerminated {
 
 impl Pod {
     /// Whether the pod has succeeded or failed.
-    #[must_use]
     pub const fn is_terminal(&self) -> bool {
         matches!(self.status.phase, PodPhase::Succeeded | PodPhase::Failed)
     }
 
     /// Whether the `Ready` condition is true.
     #[inline]
-    #[must_use]
     pub fn is_ready(&self) -> bool {
         self.status.conditions.is_true(well_known_constants::READY.as_str())
     }
 
     /// Whether the pod is ready or has succeeded. Unless the restart policy is `Always`, containers that
     /// exited successfully count as healthy.
-    #[must_use]
     pub fn is_well(&self) -> bool {
         let PodStatus { phase, container_statuses, .. } = &self.status;
         let healthy = |status: &ContainerStatus| {

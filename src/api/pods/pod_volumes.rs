@@ -69,7 +69,6 @@ impl Volume {
     /// Returns the name of the claim that backs this volume in the pod named `pod`.
     ///
     /// Source: kubernetes/component-helpers:storage/ephemeral/ephemeral.go `VolumeClaimName`.
-    #[must_use]
     pub fn claim_of(&self, pod: &str) -> Option<Str> {
         let named = self.persistent_volume_claim.as_ref().map(|source| source.claim_name.clone());
         named.or_else(|| self.ephemeral.get().map(|_| arcstr::format!("{pod}-{}", self.name)))
@@ -83,7 +82,6 @@ impl Pod {
     }
 
     /// Whether this pod is the controlling owner of a claim.
-    #[must_use]
     pub fn owns_claim(&self, claim: &PersistentVolumeClaim) -> bool {
         claim.metadata.controller().is_some_and(|owner| owner.uid == self.metadata.uid)
     }
@@ -91,7 +89,6 @@ impl Pod {
     /// Returns the error message for an ephemeral volume's claim that this pod does not own.
     ///
     /// Source: the same file, `VolumeIsForPod`.
-    #[must_use]
     pub fn foreign_claim(&self, claim: &str) -> String {
         let namespace = &self.metadata.namespace;
         let pod = &self.metadata.name;

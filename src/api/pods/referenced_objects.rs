@@ -25,7 +25,6 @@ impl Pod {
     /// `secrets`.
     ///
     /// Source: kubernetes/kubernetes:pkg/api/pod/util.go `HasAPIObjectReference`.
-    #[must_use]
     pub fn api_reference(&self) -> Option<&'static str> {
         let json = Object::from(self.clone()).to_json();
         let spec = json.get("spec")?;
@@ -62,7 +61,6 @@ impl Pod {
     /// Whether the pod references the given object in its namespace.
     ///
     /// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/node/graph.go `AddPod`.
-    #[must_use]
     pub fn uses(&self, kind: Kind, name: &str) -> bool {
         let json = Object::from(self.clone()).to_json();
         let lists = |pointer: &str, field: &str| {

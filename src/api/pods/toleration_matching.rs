@@ -15,7 +15,6 @@ impl Toleration {
     /// numbers, and cover nothing unless `comparison` is on (feature gate
     /// `TaintTolerationComparisonOperators`, off by default).
     /// Source: k8s.io/api/core/v1 `Toleration.ToleratesTaint`.
-    #[must_use]
     pub fn tolerates(&self, taint: &Taint, comparison: bool) -> bool {
         if self.effect.is_some_and(|effect| effect != taint.effect) {
             return false;
@@ -60,7 +59,6 @@ impl Toleration {
 /// Merges two lists, dropping tolerations that another one covers.
 ///
 /// Source: kubernetes/kubernetes:pkg/util/tolerations/tolerations.go `MergeTolerations`.
-#[must_use]
 pub fn merge_tolerations(first: &[Toleration], second: &[Toleration]) -> Vec<Toleration> {
     let mut result: Vec<Toleration> = Vec::new();
     for next in first.iter().chain(second) {
@@ -73,7 +71,6 @@ pub fn merge_tolerations(first: &[Toleration], second: &[Toleration]) -> Vec<Tol
 }
 
 /// Whether one of `tolerations` covers `taint`.
-#[must_use]
 pub fn is_tolerated(taint: &Taint, tolerations: &[Toleration], comparison: bool) -> bool {
     tolerations.iter().any(|toleration| toleration.tolerates(taint, comparison))
 }
@@ -92,7 +89,6 @@ pub fn find_untolerated<'t>(
 
 impl TaintEffect {
     /// Whether the effect prevents scheduling on the node.
-    #[must_use]
     pub const fn forbids_placing(self) -> bool {
         matches!(self, TaintEffect::NoSchedule | TaintEffect::NoExecute)
     }

@@ -65,7 +65,6 @@ fn parse_binding(object: &Object) -> RoleBinding {
 impl RbacPolicy {
     /// Builds the policy from the default roles and bindings plus `objects`, which override defaults of the
     /// same name.
-    #[must_use]
     pub fn of<'o>(objects: impl IntoIterator<Item = &'o Object>) -> RbacPolicy {
         RbacPolicy::stored(
             bootstrap_policy::bootstrap_objects()
@@ -76,14 +75,12 @@ impl RbacPolicy {
     }
 
     /// Returns the default policy of a new cluster.
-    #[must_use]
     pub fn usual() -> &'static RbacPolicy {
         static BOOTSTRAP: OnceLock<RbacPolicy> = OnceLock::new();
         BOOTSTRAP.get_or_init(|| RbacPolicy::of([]))
     }
 
     /// Builds the policy from `objects` only. Kinds other than roles and bindings are ignored.
-    #[must_use]
     pub fn stored<'o>(objects: impl IntoIterator<Item = &'o Object>) -> RbacPolicy {
         let mut cluster_roles: OrderedMap<Str, ClusterRole> = OrderedMap::new();
         let (mut roles, mut bindings) = (OrderedMap::new(), OrderedMap::new());
@@ -160,7 +157,6 @@ impl RbacPolicy {
     /// Returns the 403 messages for roles that the caller is bound to but that do not exist.
     ///
     /// Source: kubernetes/kubernetes:pkg/registry/rbac/validation/rule.go `VisitRulesFor`.
-    #[must_use]
     pub fn missing_roles(&self, caller: RbacUser<'_>, namespace: &str) -> Vec<String> {
         let mut missing = Vec::new();
         for RoleBinding { role, subjects, namespace: scope, .. } in self.bindings_in(namespace) {
@@ -178,7 +174,6 @@ impl RbacPolicy {
     }
 
     /// Returns the binding that allows a request, or `None` if it is forbidden.
-    #[must_use]
     pub fn allows(
         &self,
         caller: RbacUser<'_>,
@@ -193,7 +188,6 @@ impl RbacPolicy {
 impl RbacPolicy {
     /// Returns the subjects that may make a request, such as `user/ayse` or `serviceaccount/shop/robot`, each
     /// with its binding. An empty namespace means cluster-wide.
-    #[must_use]
     pub fn who_can(
         &self,
         namespace: &str,
@@ -211,7 +205,6 @@ impl RbacPolicy {
     }
 
     /// Like `who_can`, but omits the grants of the default policy.
-    #[must_use]
     pub fn who_else_can(
         &self,
         namespace: &str,
@@ -228,7 +221,6 @@ impl RbacPolicy {
     }
 
     /// Whether the cluster's components still have all the roles that they had in `before`.
-    #[must_use]
     pub fn keeps_components(&self, before: &RbacPolicy) -> bool {
         let entries = before.bindings.iter();
         let mut components =
@@ -250,7 +242,6 @@ impl RbacPolicy {
     }
 
     /// Returns the kind, name and rules of a binding's role, or `None` if `object` is not a binding.
-    #[must_use]
     pub fn given(&self, object: &Object) -> Option<(Kind, Str, Vec<PolicyRule>)> {
         if !matches!(object.kind(), Kind::RoleBinding | Kind::ClusterRoleBinding) {
             return None;
@@ -263,7 +254,6 @@ impl RbacPolicy {
     }
 
     /// Returns the rules that a role lists directly.
-    #[must_use]
     pub fn written(&self, role: &Object) -> Vec<PolicyRule> {
         field_or_default(role, "rules")
     }

@@ -92,7 +92,6 @@ impl RbacSubject {
 
 impl RoleBinding {
     /// Whether this is a default binding without additional subjects.
-    #[must_use]
     pub fn is_usual(&self) -> bool {
         let key = ObjectKey::new(self.namespace.clone(), self.name.clone());
         RbacPolicy::usual().binding(&key).is_some_and(|default| {
@@ -103,7 +102,6 @@ impl RoleBinding {
 
     /// Describes the binding and the subject that matches the caller, as in the audit log.
     /// Source: kubernetes/component-helpers:auth/rbac/validation/rule.go `describeSubject`.
-    #[must_use]
     pub fn given_to(&self, caller: RbacUser<'_>) -> String {
         let Some(subject) =
             self.subjects.iter().find(|subject| subject.applies_to(caller, &self.namespace))

@@ -40,7 +40,6 @@ const AGGREGATE_TO: &str = "rbac.authorization.k8s.io/aggregate-to-";
 /// Simplified: upstream also adds missing rules to existing objects on every start. Older Kubernetes versions
 /// get the roles of 1.37 too.
 /// Source: kubernetes/kubernetes:pkg/registry/rbac/rest/storage_rbac.go `EnsureRBACPolicy`.
-#[must_use]
 pub fn bootstrap_objects() -> &'static [Object] {
     static ALL: OnceLock<Vec<Object>> = OnceLock::new();
     ALL.get_or_init(|| {
@@ -71,7 +70,6 @@ pub fn bootstrap_objects() -> &'static [Object] {
 }
 
 /// The roles and bindings that kubeadm creates once during cluster setup.
-#[must_use]
 pub fn kubeadm_objects() -> &'static [Object] {
     static ALL: OnceLock<Vec<Object>> = OnceLock::new();
     ALL.get_or_init(|| {
@@ -84,7 +82,6 @@ pub fn kubeadm_objects() -> &'static [Object] {
 }
 
 /// Whether a role or binding is one of the defaults.
-#[must_use]
 pub fn is_default_object(kind: Kind, key: &ObjectKey) -> bool {
     static KEYS: OnceLock<OrderedSet<(Kind, ObjectKey)>> = OnceLock::new();
     let objects = || {
@@ -97,7 +94,6 @@ pub fn is_default_object(kind: Kind, key: &ObjectKey) -> bool {
 }
 
 /// Whether a service account in `kube-system` belongs to a controller.
-#[must_use]
 pub fn is_controller(account: &str) -> bool {
     static NAMES: OnceLock<OrderedSet<&str>> = OnceLock::new();
     let name = |line: &'static str| line.strip_prefix(controller_roles::PREFIX);

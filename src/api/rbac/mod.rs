@@ -77,14 +77,12 @@ fn contains_all(values: &[Str], required: &[Str]) -> bool {
 }
 
 /// Whether a rule's URL matches `path`. A trailing `*` matches any suffix.
-#[must_use]
 pub fn url_covers(rule: &str, path: &str) -> bool {
     rule == path || rule.ends_with('*') && path.starts_with(rule.trim_end_matches('*'))
 }
 
 impl PolicyRule {
     /// Whether it allows `verb` on `target`.
-    #[must_use]
     pub fn allows(&self, verb: &str, target: RequestTarget<'_>) -> bool {
         let verbs = contains(&self.verbs, WILDCARD) || contains(&self.verbs, verb);
         verbs
@@ -185,7 +183,6 @@ impl std::fmt::Display for PolicyRule {
 
 /// Returns the single-verb rules in `granted` that `owned` does not cover. Used to prevent privilege
 /// escalation.
-#[must_use]
 pub fn uncovered_rules(owned: &[PolicyRule], granted: &[PolicyRule]) -> Vec<PolicyRule> {
     let parts = granted.iter().flat_map(PolicyRule::break_down);
     parts.filter(|part| !owned.iter().any(|rule| rule.covers(part))).collect()

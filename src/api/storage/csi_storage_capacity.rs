@@ -33,7 +33,6 @@ pub struct Capacity {
 
 impl Capacity {
     /// Parses a CSIStorageCapacity. Returns `None` if it is for another class.
-    #[must_use]
     pub fn of(object: &Object, class: &str) -> Option<Capacity> {
         let rest = &object.meta().rest;
         let bytes = |field: &str| Some(Quantity::deserialize(rest.get(field)?).ok()?.value());
@@ -48,25 +47,21 @@ impl Capacity {
     }
 
     /// Whether a node with these labels can access the storage.
-    #[must_use]
     pub fn is_near(&self, labels: &Labels) -> bool {
         self.topology.as_ref().is_some_and(|selector| selector.matches(labels))
     }
 
     /// Whether the scheduler considers the capacity sufficient for a volume of this size.
-    #[must_use]
     pub fn offers(&self, bytes: i64) -> bool {
         self.max_volume_size.or(self.left).is_some_and(|max| max >= bytes)
     }
 
     /// Whether a volume of this size can actually be provisioned.
-    #[must_use]
     pub fn holds(&self, bytes: i64) -> bool {
         self.offers(bytes) && self.left.is_none_or(|left| left >= bytes)
     }
 
     /// Returns a copy of the object with `bytes` added to its capacity.
-    #[must_use]
     pub fn changed_by(&self, bytes: i64) -> Object {
         let mut object = self.object.clone();
         let left = self
@@ -78,13 +73,11 @@ impl Capacity {
 }
 
 /// Whether a CSIDriver enables capacity-aware scheduling.
-#[must_use]
 pub fn tracks_capacity(driver: &Object) -> bool {
     driver.meta().rest.at("/spec/storageCapacity") == Some(&Value::Bool(true))
 }
 
 /// Returns a claim's storage request in bytes.
-#[must_use]
 pub fn requested_bytes(claim: &PersistentVolumeClaim) -> i64 {
     claim.spec.resources.requests.get("storage").map_or(0, Quantity::value)
 }

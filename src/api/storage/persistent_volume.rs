@@ -134,7 +134,6 @@ pub struct ClaimReference {
 /// `claims`, with `None` for unmatched ones.
 ///
 /// Source: kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
-#[must_use]
 pub fn match_volumes<'v>(
     claims: &[&PersistentVolumeClaim],
     volumes: &[&'v PersistentVolume],
@@ -215,7 +214,6 @@ impl PersistentVolume {
     }
 
     /// Whether the volume is bound to or reserved for `claim`.
-    #[must_use]
     pub fn is_kept_for(&self, claim: &PersistentVolumeClaim) -> bool {
         let (claim_ref, meta) = (&self.spec.claim_ref, &claim.metadata);
         claim_ref.as_ref().is_some_and(|target| {
@@ -227,7 +225,6 @@ impl PersistentVolume {
     /// Returns the storage class, or an empty string.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/helper/helpers.go `GetPersistentVolumeClass`.
-    #[must_use]
     pub fn class(&self) -> &str {
         self.metadata
             .annotations
@@ -236,7 +233,6 @@ impl PersistentVolume {
     }
 
     /// Returns the claim that the volume is bound to or reserved for.
-    #[must_use]
     pub fn claim(&self) -> Option<ObjectKey> {
         let claim_ref = self.spec.claim_ref.as_ref()?;
         Some(ObjectKey { namespace: claim_ref.namespace.clone(), name: claim_ref.name.clone() })
@@ -246,7 +242,6 @@ impl PersistentVolume {
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/pv_controller.go
     /// `checkVolumeSatisfyClaim`.
-    #[must_use]
     pub fn mismatch(&self, claim: &PersistentVolumeClaim) -> Option<String> {
         let (spec, request) = (&self.spec, &claim.spec);
         let mode = |mode: &Str| *mode == "Block";
@@ -301,7 +296,6 @@ impl PersistentVolume {
     /// checked for a reserved volume.
     ///
     /// Source: kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
-    #[must_use]
     pub fn is_for_waiting(&self, claim: &PersistentVolumeClaim) -> bool {
         let is_reserved = self.is_kept_for(claim);
         let is_free = || self.status.phase == AVAILABLE && self.has_access_modes_for(claim);
@@ -314,7 +308,6 @@ impl PersistentVolume {
     }
 
     /// Whether a node can access the volume.
-    #[must_use]
     pub fn is_near(&self, node: &str, labels: &Labels) -> bool {
         let affinity =
             self.spec.node_affinity.as_ref().and_then(|affinity| affinity.required.as_ref());
@@ -325,7 +318,6 @@ impl PersistentVolume {
     ///
     /// [`match_volumes`] resolves conflicts between claims.
     /// Source: kubernetes/component-helpers:storage/volume/pv_helpers.go `FindMatchingVolume`.
-    #[must_use]
     pub fn fits(&self, claim: &PersistentVolumeClaim) -> bool {
         let name = &claim.spec.volume_name;
         if !name.is_empty() {

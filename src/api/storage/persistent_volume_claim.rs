@@ -80,7 +80,6 @@ pub struct PersistentVolumeClaimSpec {
 }
 
 /// Returns the storage class of a claim template, if it sets one.
-#[must_use]
 pub fn class_of_template(template: &Value) -> Option<&str> {
     let annotations = template.pointer("/metadata/annotations");
     let old = annotations.and_then(|map| map.get(BETA_CLASS_ANNOTATION.as_str()));
@@ -89,7 +88,6 @@ pub fn class_of_template(template: &Value) -> Option<&str> {
 
 impl PersistentVolumeClaim {
     /// Whether the claim is bound to a volume.
-    #[must_use]
     pub fn is_bound(&self) -> bool {
         !self.spec.volume_name.is_empty() && self.status.phase == BOUND
     }
@@ -98,7 +96,6 @@ impl PersistentVolumeClaim {
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumebinding/binder.go
     /// `isPVCFullyBound`.
-    #[must_use]
     pub fn is_fully_bound(&self) -> bool {
         let is_complete = self.metadata.annotations.get(&BIND_COMPLETED).is_some();
         self.is_bound() || is_complete && !self.spec.volume_name.is_empty()
@@ -107,21 +104,18 @@ impl PersistentVolumeClaim {
     /// Returns the storage class, or an empty string.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/helper/helpers.go `GetPersistentVolumeClaimClass`.
-    #[must_use]
     pub fn class(&self) -> &str {
         let old = self.metadata.annotations.get(&BETA_CLASS_ANNOTATION);
         old.or(self.spec.storage_class_name.as_ref()).map_or("", Str::as_str)
     }
 
     /// Whether the claim sets a storage class. If not, it gets the default class.
-    #[must_use]
     pub fn names_class(&self) -> bool {
         self.spec.storage_class_name.is_some()
             || self.metadata.annotations.get(&BETA_CLASS_ANNOTATION).is_some()
     }
 
     /// Whether an access mode allows mounting on several nodes.
-    #[must_use]
     pub fn is_shared(&self) -> bool {
         self.spec.access_modes.iter().any(|mode| mode.ends_with("Many"))
     }

@@ -89,14 +89,12 @@ const FILE_SERVER_KEYWORDS: [&str; 8] =
     ["nfs", "efs", "file", "smb", "cifs", "cephfs", "gluster", "juicefs"];
 
 /// Whether a driver provides file shares, which need no attachment.
-#[must_use]
 pub fn is_file_server_driver(driver: &str) -> bool {
     FILE_SERVER_KEYWORDS.iter().any(|keyword| driver.contains(keyword))
 }
 
 impl PersistentVolume {
     /// Returns where the volume's data is stored.
-    #[must_use]
     pub fn medium(&self) -> StorageMedium {
         let spec = &self.spec;
         if let Some(source) = &spec.host_path {
@@ -132,14 +130,12 @@ impl PersistentVolume {
     }
 
     /// Returns the driver that attaches the volume, if it needs attaching.
-    #[must_use]
     pub fn attacher(&self) -> Option<Str> {
         if let StorageMedium::Disk { driver, .. } = self.medium() { Some(driver) } else { None }
     }
 }
 
 /// Builds a CSI source for a PersistentVolume.
-#[must_use]
 pub fn csi_source(driver: Str, volume_handle: Str) -> Option<Arc<CsiPersistentVolumeSource>> {
     Some(Arc::new(CsiPersistentVolumeSource { driver, volume_handle }))
 }

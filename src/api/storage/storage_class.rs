@@ -87,7 +87,6 @@ impl StorageClass {
     /// Whether this is a default storage class.
     ///
     /// Source: kubernetes/kubernetes:pkg/volume/util/storageclass.go `IsDefaultAnnotation`.
-    #[must_use]
     pub fn is_default(&self) -> bool {
         let annotations = &self.metadata.annotations;
         [IS_DEFAULT_CLASS, BETA_IS_DEFAULT_CLASS]
@@ -96,19 +95,16 @@ impl StorageClass {
     }
 
     /// Whether the binding mode is `WaitForFirstConsumer`.
-    #[must_use]
     pub fn waits(&self) -> bool {
         self.volume_binding_mode == "WaitForFirstConsumer"
     }
 
     /// Whether the class supports dynamic provisioning.
-    #[must_use]
     pub fn provisions(&self) -> bool {
         !self.provisioner.is_empty() && self.provisioner != NO_PROVISIONER
     }
 
     /// Returns `provisioner`, or the CSI driver that it was migrated to.
-    #[must_use]
     pub fn driver(&self) -> Str {
         let migrated =
             MIGRATED_PROVISIONERS.into_iter().find(|(name, _)| self.provisioner == *name);
@@ -116,14 +112,12 @@ impl StorageClass {
     }
 
     /// Whether the provisioner is an in-tree plugin without a CSI replacement.
-    #[must_use]
     pub fn is_gone(&self) -> bool {
         self.driver().starts_with(IN_TREE_PREFIX)
     }
 
     /// Whether the provisioner is a CSI driver. Unlike other provisioner names, these have no slash.
     /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidateCSIDriverName`.
-    #[must_use]
     pub fn has_csi_driver(&self) -> bool {
         !self.driver().contains('/')
     }
@@ -135,13 +129,11 @@ impl StorageClass {
     }
 
     /// Whether the volumes are stored on the cluster's nodes.
-    #[must_use]
     pub fn is_on_machines(&self) -> bool {
         self.provisioner == LOCAL_PATH || self.provisioner == HOST_PATH
     }
 
     /// Whether the volumes are zonal. Disks are, and file shares are not.
-    #[must_use]
     pub fn is_zonal(&self) -> bool {
         self.has_csi_driver() && !is_file_server_driver(&self.driver())
     }
@@ -150,7 +142,6 @@ impl StorageClass {
     ///
     /// Source: kubernetes/component-helpers:storage/volume/helpers.go,
     /// `MatchTopologySelectorTerms`.
-    #[must_use]
     pub fn allows(&self, labels: &Labels) -> bool {
         let matches = |rule: &TopologyRequirement| {
             labels.get(&rule.key).is_some_and(|value| rule.values.contains(value))

@@ -57,7 +57,6 @@ pub struct VolumeAttachmentStatus {
 ///
 /// Simplified: upstream hashes the volume handle, the driver and the node name.
 /// Source: kubernetes/kubernetes:pkg/volume/csi/csi_attacher.go `getAttachmentName`.
-#[must_use]
 pub fn attachment_name(volume: &str, node: &str) -> Str {
     format!("csi-{volume}-{node}").into()
 }

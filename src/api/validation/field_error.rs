@@ -46,31 +46,26 @@ impl FieldError {
     }
 
     /// Creates an error for a missing field. `detail` may be empty.
-    #[must_use]
     pub fn required(path: impl Into<String>, detail: &str) -> Self {
         FieldError::new(path, ErrorType::Required, String::new(), detail.to_owned())
     }
 
     /// Creates an error for an invalid value, which is printed verbatim unless it is empty.
-    #[must_use]
     pub fn invalid(path: impl Into<String>, value: impl Into<String>, detail: &str) -> Self {
         FieldError::new(path, ErrorType::Invalid, value.into(), detail.to_owned())
     }
 
     /// Creates an error for an invalid value, printed as JSON.
-    #[must_use]
     pub fn invalid_json(path: impl Into<String>, value: &impl Serialize, detail: &str) -> Self {
         FieldError::invalid(path, serde_json::to_string(value).unwrap_or_default(), detail)
     }
 
     /// Creates an error for an invalid string, printed in quotes.
-    #[must_use]
     pub fn invalid_text(path: impl Into<String>, value: &str, detail: &str) -> Self {
         FieldError::invalid(path, format!("{value:?}"), detail)
     }
 
     /// Creates an error for a value that is not in `supported`.
-    #[must_use]
     pub fn not_supported(path: impl Into<String>, value: &str, supported: &[&str]) -> Self {
         let listed: Vec<String> = supported.iter().map(|option| format!("{option:?}")).collect();
         let detail = format!("supported values: {}", listed.join(", "));
@@ -78,33 +73,28 @@ impl FieldError {
     }
 
     /// Creates an error for a duplicate value.
-    #[must_use]
     pub fn duplicate(path: impl Into<String>, value: &str) -> Self {
         FieldError::new(path, ErrorType::Duplicate, format!("{value:?}"), String::new())
     }
 
     /// Creates an error for a reference to something that does not exist.
-    #[must_use]
     pub fn not_found(path: impl Into<String>, value: &str) -> Self {
         FieldError::new(path, ErrorType::NotFound, format!("{value:?}"), String::new())
     }
 
     /// Creates an error for a string longer than `max` bytes.
-    #[must_use]
     pub fn too_long(path: impl Into<String>, max: usize) -> Self {
         let detail = format!("may not be more than {max} bytes");
         FieldError::new(path, ErrorType::TooLong, String::new(), detail)
     }
 
     /// Creates an error for a list of `count` items where at most `max` are allowed.
-    #[must_use]
     pub fn too_many(path: impl Into<String>, count: usize, max: usize) -> Self {
         let detail = format!("must have at most {max} items");
         FieldError::new(path, ErrorType::TooMany, count.to_string(), detail)
     }
 
     /// Creates an error for a field that may not be set or changed.
-    #[must_use]
     pub fn forbidden(path: impl Into<String>, detail: &str) -> Self {
         FieldError::new(path, ErrorType::Forbidden, String::new(), detail.to_owned())
     }

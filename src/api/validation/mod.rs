@@ -108,7 +108,6 @@ pub use security_annotations::APP_ARMOR;
 pub use crate::aliases::validation::*;
 
 /// Returns all validation errors of a new object.
-#[must_use]
 pub fn validate_create(object: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
     object_meta::check(object, &mut errors);
@@ -120,7 +119,6 @@ pub fn validate_create(object: &Object) -> Vec<FieldError> {
 }
 
 /// Like `validate_create`, but also applies the rules specific to `api_version`.
-#[must_use]
 pub fn validate_create_as(object: &Object, api_version: &str) -> Vec<FieldError> {
     let mut errors = validate_create(object);
     if let (Object::Event(event), event::STRICT_API_VERSION) = (object, api_version) {
@@ -130,7 +128,6 @@ pub fn validate_create_as(object: &Object, api_version: &str) -> Vec<FieldError>
 }
 
 /// Returns all validation errors of an update.
-#[must_use]
 pub fn validate_update(object: &Object, stored: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
     object_meta::check_update(object.meta(), stored.meta(), &mut errors);

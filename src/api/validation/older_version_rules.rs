@@ -46,7 +46,6 @@ pub struct ValidationGates {
 
 impl ValidationGates {
     /// Sets all gates to `on`.
-    #[must_use]
     pub const fn all(on: bool) -> ValidationGates {
         ValidationGates {
             relaxed_service_names: on,
@@ -64,7 +63,6 @@ impl ValidationGates {
     }
 
     /// Whether the API server serves `kind` with these gates.
-    #[must_use]
     pub fn serve(self, kind: Kind) -> bool {
         let gated: [(bool, &[Kind]); 5] = [
             (
@@ -153,7 +151,6 @@ fn reject_restart_all_action(spec: &PodSpec, path: &str, errors: &mut Vec<FieldE
 }
 
 /// Returns the additional errors of a new object when feature gates are off.
-#[must_use]
 pub fn validate_for_older_version(object: &Object, gates: ValidationGates) -> Vec<FieldError> {
     let mut errors = Vec::new();
     let name = &object.meta().name;

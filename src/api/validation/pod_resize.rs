@@ -13,7 +13,6 @@ const ONLY_CPU_AND_MEMORY: &str = "only cpu and memory resources are mutable";
 const INIT_RESOURCES_IMMUTABLE: &str = "resources for non-sidecar init containers are immutable";
 
 /// Validates a pod resize and returns all errors.
-#[must_use]
 pub fn resize(object: &Object, stored: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
     object_meta::check_update(object.meta(), stored.meta(), &mut errors);

@@ -37,7 +37,6 @@ impl App {
     }
 
     /// The branch that is currently shown.
-    #[must_use]
     pub fn current_branch(&self) -> Option<CurrentBranch<'_>> {
         let session = self.ui.session.as_ref()?;
         let branch = session.branches.get(session.current)?;
@@ -50,7 +49,6 @@ impl App {
     }
 
     /// The playback speed as a localized label.
-    #[must_use]
     pub fn speed_label(&self) -> Option<String> {
         let (lang, hundredths) = (self.ui.look.lang, self.ui.session.as_ref()?.pace.hundredths());
         let facts = || DashboardText::PaceFacts.text(lang).to_owned();
@@ -58,13 +56,11 @@ impl App {
     }
 
     /// Whether a text input has focus.
-    #[must_use]
     pub fn is_typing(&self) -> bool {
         self.kubectl.is_in_kubectl(&self.ui) || self.lessons.expects_text(&self.ui, &self.exercises)
     }
 
     /// Whether the kubectl prompt has focus.
-    #[must_use]
     pub fn is_at_prompt(&self) -> bool {
         self.kubectl.is_in_kubectl(&self.ui)
     }
@@ -125,13 +121,11 @@ impl App {
     }
 
     /// The maximum number of simulation steps that run when a seek starts.
-    #[must_use]
     pub fn initial_seek_steps(&self) -> u64 {
         self.ui.session.as_ref().map_or(0, |session| session.first_batch_size())
     }
 
     /// The maximum number of simulation steps per tick of a seek.
-    #[must_use]
     pub fn steps_per_tick(&self) -> u64 {
         self.ui.session.as_ref().map_or(0, |session| session.batch_size())
     }

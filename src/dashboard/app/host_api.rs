@@ -12,7 +12,6 @@ use super::{App, GradingUpdate};
 
 impl App {
     /// The current key bindings.
-    #[must_use]
     pub fn keys(&self) -> &Keymap {
         &self.ui.keys
     }
@@ -24,7 +23,6 @@ impl App {
     }
 
     /// Whether the host serves the timeline.
-    #[must_use]
     pub fn is_served(&self) -> bool {
         self.ui.is_served()
     }
@@ -45,13 +43,11 @@ impl App {
     }
 
     /// Whether playback is running.
-    #[must_use]
     pub fn is_playing(&self) -> bool {
         self.ui.is_playing()
     }
 
     /// The user's language and key bindings, for messages that mention a key.
-    #[must_use]
     pub fn words(&self) -> MessageFormatter<'_> {
         self.ui.words()
     }
@@ -75,19 +71,16 @@ impl App {
     }
 
     /// Returns the name that the answer file `file` uses for a question of the open exercise.
-    #[must_use]
     pub fn question_in<'a>(&'a self, name: &'a str, file: &str) -> &'a str {
         self.exercises.question_in(name, file)
     }
 
     /// The exercise progress, for the host to save.
-    #[must_use]
     pub fn progress(&self) -> &LearnerProgress {
         self.exercises.progress()
     }
 
     /// The id of the open exercise.
-    #[must_use]
     #[doc(hidden)]
     pub fn open_exercise(&self) -> Option<&str> {
         self.exercises.open_exercise()
@@ -130,20 +123,17 @@ impl App {
     }
 
     /// Whether a seek is in progress.
-    #[must_use]
     pub fn is_chasing(&self) -> bool {
         self.lessons.is_chasing(&self.ui)
     }
 
     /// The id of the chapter that the guided path is in.
-    #[must_use]
     #[doc(hidden)]
     pub fn open_chapter_id(&self) -> Option<&str> {
         self.lessons.open_chapter_id()
     }
 
     /// The progress in the lessons.
-    #[must_use]
     #[doc(hidden)]
     pub fn lessons(&self) -> &LessonProgress {
         self.lessons.lessons()

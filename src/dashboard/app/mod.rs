@@ -159,7 +159,6 @@ pub struct App {
 
 impl App {
     /// Creates a dashboard that shows the list of lessons and scenarios.
-    #[must_use]
     pub fn new(display: DisplayOptions, progress: LearnerProgress) -> App {
         App {
             ui: UiState::new(display),
@@ -198,7 +197,6 @@ impl App {
     }
 
     /// The current display options.
-    #[must_use]
     pub fn look(&self) -> DisplayOptions {
         self.ui.look
     }
@@ -209,7 +207,6 @@ impl App {
     }
 
     /// Whether any effects are pending.
-    #[must_use]
     pub fn wants(&self) -> bool {
         !self.ui.effects.is_empty()
     }
@@ -221,7 +218,6 @@ impl App {
 
     /// Identifies the session's state by scenario, branch and number of user actions. `None` if nothing was
     /// changed.
-    #[must_use]
     pub fn done(&self) -> Option<[usize; 3]> {
         let session = self.ui.session.as_ref().filter(|session| session.is_changed())?;
         Some([self.ui.open_count, session.current, session.timeline().actions().len()])
@@ -235,7 +231,6 @@ impl App {
     }
 
     /// The digest of the run at the cursor, for tests and for comparing runs.
-    #[must_use]
     pub fn digest(&self) -> Option<crate::kernel::Digest> {
         self.ui.session.as_ref().map(|session| session.timeline().run().sim().digest())
     }
@@ -246,20 +241,17 @@ impl App {
     }
 
     /// Whether work is in progress, so the host should tick again soon even without input.
-    #[must_use]
     pub fn is_busy(&self) -> bool {
         self.ui.session.as_ref().is_some_and(|session| session.is_busy()) || self.is_chasing()
     }
 
     /// Returns the current branch as scenario source for the file `file_name`, or `None` if nothing was
     /// changed.
-    #[must_use]
     pub fn session(&self, file_name: &str) -> Option<String> {
         self.ui.session.as_ref().and_then(|session| session.session_source(file_name))
     }
 
     /// Whether playback cannot keep up with its speed, so the host should not sleep.
-    #[must_use]
     pub fn is_behind(&self) -> bool {
         self.ui.session.as_ref().is_some_and(|session| session.is_behind())
     }

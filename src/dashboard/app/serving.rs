@@ -61,7 +61,6 @@ impl UiState {
 
 impl App {
     /// The name of the open scenario, and the current timeline.
-    #[must_use]
     pub fn timeline(&self) -> Option<(&str, &Timeline)> {
         self.ui.session.as_ref().map(|session| (session.name.as_str(), session.timeline()))
     }
@@ -112,7 +111,6 @@ impl App {
     }
 
     /// The playback speed as a multiple of real time, at least 1.
-    #[must_use]
     pub fn speed(&self) -> u32 {
         let hundredths = self.ui.session.as_ref().and_then(|session| session.pace.hundredths());
         u32::try_from(hundredths.unwrap_or(0) / 100).unwrap_or(u32::MAX).max(1)

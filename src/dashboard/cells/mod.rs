@@ -75,7 +75,6 @@ pub enum HitTarget {
 
 impl Hit {
     /// Whether the region contains the given cell.
-    #[must_use]
     pub fn holds(&self, column: u16, row: u16) -> bool {
         self.area.contains(Position { x: column, y: row })
     }

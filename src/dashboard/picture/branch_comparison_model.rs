@@ -68,7 +68,6 @@ pub struct AvailabilityGap {
 
 impl AvailabilityGap {
     /// The duration, counted up to `end` if the gap is still open.
-    #[must_use]
     pub fn long(&self, end: SimTime) -> Span {
         self.until.unwrap_or(end).since(self.from)
     }
@@ -76,13 +75,11 @@ impl AvailabilityGap {
 
 impl WorkloadAvailability {
     /// The total time with too few pods.
-    #[must_use]
     pub fn long(&self, end: SimTime) -> Span {
         self.gaps.iter().fold(Span::ZERO, |sum, gap| sum + gap.long(end))
     }
 
     /// Whether the workload has all its pods at the end.
-    #[must_use]
     pub fn is_whole(&self) -> bool {
         self.gaps.last().is_none_or(|gap| gap.until.is_some())
     }

@@ -113,7 +113,6 @@ pub enum FormulaTerm {
 }
 
 impl Formula {
-    #[must_use]
     pub fn to_sentence(&self) -> String {
         let terms: String = self.terms.iter().map(|(_, text)| text.as_str()).collect();
         if terms.is_empty() { self.outcome.clone() } else { format!("{terms}. {}", self.outcome) }
@@ -122,7 +121,6 @@ impl Formula {
 
 impl ValueUnit {
     /// Formats a value with its unit: `%60`, `150m`, `256Mi`, `0,5`.
-    #[must_use]
     pub fn format_value(self, lang: Lang, thousandths: u64) -> String {
         let number = |thousandths: u64| match thousandths {
             1..100 => number_format::cores(lang, i64::try_from(thousandths).unwrap_or(0)),
@@ -142,7 +140,6 @@ impl ValueUnit {
 }
 
 impl StepCurve {
-    #[must_use]
     pub fn value_at(&self, at: SimTime) -> Option<u64> {
         let after = self.points.partition_point(|(from, _)| *from <= at);
         self.points.get(after.checked_sub(1)?)?.1
@@ -156,7 +153,6 @@ impl StepCurve {
     }
 
     /// The highest value so far.
-    #[must_use]
     pub fn peak(&self) -> u64 {
         self.points.iter().filter_map(|(_, value)| *value).max().unwrap_or(0)
     }
@@ -164,13 +160,11 @@ impl StepCurve {
 
 impl Plot {
     /// The maximum of the actual and desired curves.
-    #[must_use]
     pub fn peak(&self) -> u64 {
         self.actual.peak().max(self.desired.as_ref().map_or(0, StepCurve::peak))
     }
 
     /// A round number that covers the curves and the reference line.
-    #[must_use]
     pub fn axis_max(&self) -> u64 {
         let max = self.peak().max(self.rule.as_ref().map_or(0, |(value, _)| *value)).max(1_000);
         if self.subject == PlotKind::Pods {
@@ -209,7 +203,6 @@ const HOUR: u64 = 3_600;
 
 impl MetricsChart {
     /// The axis grows in coarse steps, so that the elapsed time fills most of it.
-    #[must_use]
     pub fn axis_end(now: SimTime, until: SimTime) -> SimTime {
         let min = now.as_secs() + now.as_secs() / 16 + 1;
         let steps = [60, 120, 180, 300, 420, 600, 900, 1_200, 1_800, 2_700].into_iter();
@@ -219,7 +212,6 @@ impl MetricsChart {
     }
 
     /// The labelled ticks of the time axis, with at most `max` intervals.
-    #[must_use]
     pub fn ticks(&self, max: u64, lang: Lang) -> Vec<(SimTime, String)> {
         let end = self.end.as_secs();
         let steps = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1_800].into_iter();

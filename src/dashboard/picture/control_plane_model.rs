@@ -24,7 +24,6 @@ pub enum EtcdMemberState {
 
 impl EtcdMemberState {
     /// Whether the member is dead, frozen or removed.
-    #[must_use]
     pub const fn is_down(self) -> bool {
         matches!(self, EtcdMemberState::Dead | EtcdMemberState::Frozen | EtcdMemberState::Removed)
     }
@@ -49,7 +48,6 @@ pub struct EtcdMemberView {
 
 impl EtcdMemberView {
     /// Returns the number of voting members that are up, and their total.
-    #[must_use]
     pub fn voters(members: &[EtcdMemberView]) -> (usize, usize) {
         let voters = || members.iter().filter(|member| member.votes);
         (voters().filter(|member| !member.standing.is_down()).count(), voters().count())

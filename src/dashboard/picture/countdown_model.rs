@@ -18,7 +18,6 @@ pub enum TimeoutKind {
 
 impl TimeoutKind {
     /// A short label for what happens on expiry.
-    #[must_use]
     pub const fn label(self) -> LayerLabel {
         match self {
             TimeoutKind::Toleration => LayerLabel::Eviction,
@@ -43,7 +42,6 @@ pub struct Countdown {
 
 impl Countdown {
     /// The remaining seconds, rounded up so that zero means expired.
-    #[must_use]
     pub fn secs(&self) -> u64 {
         self.remaining.as_nanos().div_ceil(1_000_000_000)
     }

@@ -30,7 +30,6 @@ pub(super) fn describe<'a>(
 
 impl Countdown {
     /// Describes what happens on expiry, and when.
-    #[must_use]
     pub fn sentence(&self, lang: Lang) -> String {
         let key = match self.timeout {
             TimeoutKind::Toleration => LayerHeadline::EvictionIn,
@@ -44,7 +43,6 @@ impl Countdown {
 
 impl ClientRoute {
     /// A short label for the outcome of the route's requests.
-    #[must_use]
     pub const fn outcome(&self) -> W {
         match (self.state, self.views_pages) {
             (ElementState::Idle, _) => W::Idle,
@@ -59,7 +57,6 @@ impl ClientRoute {
 
 impl Chains {
     /// The text shown when there are no chains.
-    #[must_use]
     pub const fn empty_label(&self) -> W {
         match self.subject {
             LayerKind::Configuration => W::NoConfiguration,

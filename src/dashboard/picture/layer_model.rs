@@ -35,7 +35,6 @@ impl LayerKind {
         LayerKind::ALL.into_iter().find(|other| *other > self).unwrap_or_default()
     }
 
-    #[must_use]
     pub const fn label(self) -> LayerLabel {
         match self {
             LayerKind::Machines => LayerLabel::Machines,
@@ -47,7 +46,6 @@ impl LayerKind {
     }
 
     /// The target that the map opens to select this layer manually.
-    #[must_use]
     pub fn target(self) -> Target {
         Target::Named(format!("layer/{self:?}"))
     }
@@ -66,7 +64,6 @@ pub enum Layer {
 }
 
 impl Layer {
-    #[must_use]
     pub const fn subject(&self) -> LayerKind {
         match self {
             Layer::Machines => LayerKind::Machines,
@@ -122,7 +119,6 @@ pub struct Chain {
 
 impl Chain {
     /// The worst state of any element.
-    #[must_use]
     pub fn state(&self) -> ElementState {
         let tiles = self.sources.iter().chain(&self.sinks).map(|tile| tile.state);
         tiles.chain(self.cards().map(|card| card.state)).max().unwrap_or_default()
@@ -210,7 +206,6 @@ pub struct PodStartup {
 }
 
 impl PodStartup {
-    #[must_use]
     pub fn current_step(&self) -> Option<StartupStep> {
         self.steps.get(self.done).map(|(step, _)| *step)
     }

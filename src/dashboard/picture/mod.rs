@@ -184,7 +184,6 @@ pub enum MachineFault {
 
 impl MachineFault {
     /// A short label for the fault.
-    #[must_use]
     pub const fn label(self) -> PictureLabel {
         match self {
             MachineFault::Dead => PictureLabel::MachineOff,
@@ -237,21 +236,18 @@ pub const HEARTBEAT_OVERDUE_AFTER: Span = Span::secs(11);
 
 impl NodeView {
     /// A short label for the machine's fault, if any.
-    #[must_use]
     pub fn label(&self) -> Option<PictureLabel> {
         self.fault
             .map(|fault| if self.was_shut_down { PictureLabel::ShutDown } else { fault.label() })
     }
 
     /// Whether a heartbeat is overdue or the node is `Unknown`.
-    #[must_use]
     pub fn is_late(&self) -> bool {
         self.belief == ReportedStatus::Unknown
             || self.beat.is_some_and(|beat| beat > HEARTBEAT_OVERDUE_AFTER)
     }
 
     /// The remaining fraction of the grace period, in thousandths.
-    #[must_use]
     pub fn left(&self) -> u64 {
         let grace = self.grace.as_nanos().max(1);
         let beat = self.beat.map_or(grace, Span::as_nanos).min(grace);
@@ -283,7 +279,6 @@ pub struct RecentEvent {
 
 impl Picture {
     /// The picture's headline.
-    #[must_use]
     pub fn head(&self) -> &Headline {
         match self {
             Picture::Cluster(cluster) => &cluster.head,
@@ -294,7 +289,6 @@ impl Picture {
     }
 
     /// All selectable items in reading order.
-    #[must_use]
     pub fn targets(&self) -> Vec<&Target> {
         match self {
             Picture::Cluster(cluster) => cluster.targets(),
@@ -305,7 +299,6 @@ impl Picture {
     }
 
     /// The item that "why?" explains when nothing is selected: the latest change, or else the worst problem.
-    #[must_use]
     pub fn focus(&self) -> Option<&Target> {
         if let Picture::Chart(chart) = self {
             return chart.default_target();
@@ -328,13 +321,11 @@ impl ClusterPicture {
     }
 
     /// The number of machine slots, including unregistered machines.
-    #[must_use]
     pub fn room(&self) -> usize {
         self.zones.iter().map(|zone| zone.room).sum()
     }
 
     /// Whether there are too many machines for a card each.
-    #[must_use]
     pub fn is_crowded(&self) -> bool {
         self.room() > MAX_NODE_CARDS
     }
@@ -389,7 +380,6 @@ impl ClusterPicture {
     }
 
     /// All selectable items in reading order.
-    #[must_use]
     pub fn targets(&self) -> Vec<&Target> {
         let mut targets: Vec<&Target> = Vec::new();
         if let Layer::Chains(chains) = &self.layer {

@@ -18,7 +18,6 @@ use super::{
 type PictureSentence<'a> = (Option<&'a Target>, String);
 
 /// Describes a picture from top to bottom.
-#[must_use]
 pub fn sentences(picture: &Picture, lang: Lang) -> Vec<PictureSentence<'_>> {
     let mut out = headline_sentences(picture.head());
     match picture {

@@ -20,7 +20,6 @@ pub struct ZoneView {
 
 impl ZoneView {
     /// The zone's slots in order, with `None` for unregistered machines.
-    #[must_use]
     pub fn places(&self) -> Vec<Option<&NodeView>> {
         let mut slots = vec![None; self.room];
         for node in &self.nodes {

@@ -15,7 +15,6 @@ use super::shared_helpers::{column, fact_summary};
 /// The page of `differences` between the side called `left` and the one called `right`.
 ///
 /// `cx` belongs to the right side, and the causes come from its facts.
-#[must_use]
 pub fn compare_page(
     cx: &ViewContext<'_>,
     (left, right): (&str, &str),

@@ -177,13 +177,11 @@ impl View {
     }
 
     /// The shortcut key for display, or an empty string if there is none.
-    #[must_use]
     pub fn shown_key(&self) -> String {
         self.key.map(String::from).unwrap_or_default()
     }
 
     /// The key sequence that opens the view from anywhere: its shortcut, or its name in the command palette.
-    #[must_use]
     pub fn keys(&self) -> String {
         self.key.map_or_else(|| format!(": {} enter", self.id), String::from)
     }
@@ -199,7 +197,6 @@ impl View {
     }
 
     /// Builds the detail page of the opened target, or the view's main page if nothing is open.
-    #[must_use]
     pub fn page(&self, cx: &ViewContext<'_>) -> Page {
         if let Some(reason) = self.empty_reason(cx) {
             let name = self.name.template(cx.lang);
@@ -227,19 +224,16 @@ impl View {
 }
 
 /// Draws the etcd members, whether or not an election is in progress.
-#[must_use]
 pub fn raft_page(cx: &ViewContext<'_>) -> Page {
     raft_election::page(cx)
 }
 
 /// Draws the etcd members if an election is in progress.
-#[must_use]
 pub fn election_page(cx: &ViewContext<'_>) -> Option<Page> {
     raft_election::is_election_in_progress(cx).then(|| raft_election::page(cx))
 }
 
 /// Finds a view's index by shortcut key, ID or name in either language.
-#[must_use]
 pub fn find_view(query: &str) -> Option<usize> {
     let folded = crate::texts::fold(query);
     let is_match = |view: &View| {
@@ -253,7 +247,6 @@ pub fn find_view(query: &str) -> Option<usize> {
 
 /// Returns the shortcut key of the view that [`find_view`] finds. Kept for compatibility.
 #[doc(hidden)]
-#[must_use]
 pub fn digit_of(query: &str) -> Option<char> {
     VIEWS[find_view(query)?].key
 }

@@ -18,7 +18,6 @@ use crate::wire::Note;
 use super::shared_helpers::{fact_summary, last_heartbeat, process_name};
 
 /// Builds the page that lists the causes of `target`, latest first.
-#[must_use]
 pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
     if let Some(page) = view_specific_page(cx, target) {
         return page;
@@ -84,7 +83,6 @@ pub(super) fn object_cause_chain(
 }
 
 /// Extra content for a side panel: the object's state and the cluster's latest Events.
-#[must_use]
 pub fn side_panel_blocks(cx: &ViewContext<'_>, target: Option<&Target>) -> Vec<Block> {
     const EVENTS_MAX: usize = 12;
     const VALUE_LEN_MAX: usize = 100;
@@ -113,7 +111,6 @@ pub fn side_panel_blocks(cx: &ViewContext<'_>, target: Option<&Target>) -> Vec<B
 const LINES_MAX: usize = 40;
 
 /// A page of the cluster's latest Events, or `None` if there are none.
-#[must_use]
 pub fn last_events(cx: &ViewContext<'_>) -> Option<Page> {
     let events = super::object_detail::recent_events(cx, LINES_MAX);
     let title = Text::new(Role::Faint, CauseViewText::Recent.text(cx.lang));
@@ -121,7 +118,6 @@ pub fn last_events(cx: &ViewContext<'_>) -> Option<Page> {
 }
 
 /// A longer version of the map's event log, newest first, or `None` if it is empty.
-#[must_use]
 pub fn recent_activity_page(cx: &ViewContext<'_>) -> Option<Page> {
     let entries = super::map::recent_events::latest_entries(cx, LINES_MAX).into_iter().rev();
     let link = |entry: RecentEvent| ChainLink {

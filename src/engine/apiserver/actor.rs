@@ -99,7 +99,6 @@ pub struct ApiServer {
 
 impl ApiServer {
     /// Creates a server backed by these etcd members. The first is preferred.
-    #[must_use]
     pub fn new(config: Config, etcd: Vec<Slot>) -> Self {
         let tolerations = Tolerations::new(&config);
         ApiServer {
@@ -191,14 +190,12 @@ impl ApiServer {
     }
 
     /// The encryption-at-rest configuration.
-    #[must_use]
     pub const fn encryption(&self) -> &Encryption {
         &self.config.encryption
     }
 
     /// Whether its feature gates let it serve a kind.
     #[doc(hidden)]
-    #[must_use]
     pub fn serves_kind(&self, kind: Kind) -> bool {
         self.config.gates.serve(kind)
     }
@@ -206,7 +203,6 @@ impl ApiServer {
     /// Whether the caches have completed their initial lists. After that, health checks depend only on etcd.
     ///
     /// Source: kubernetes/apiserver:pkg/server/healthz (`etcd`, `informer-sync`).
-    #[must_use]
     pub fn is_ready(&self) -> bool {
         let cache = |kind: Kind| &self.caches[kind.index()];
         cached_kinds().all(|kind| cache(kind).is_ready())

@@ -102,7 +102,6 @@ impl ApiServer {
 }
 
 /// The objects that every cluster starts with, in creation order.
-#[must_use]
 pub fn bootstrap_objects(config: &Config) -> Vec<Object> {
     let namespace = |name: Str| {
         let metadata = ObjectMeta::named("", name);

@@ -28,7 +28,6 @@ pub struct EncryptionRule {
 
 impl Encryption {
     /// Creates a configuration. The first rule that matches a kind applies.
-    #[must_use]
     pub fn new(rules: Vec<EncryptionRule>) -> Self {
         Encryption { rules: rules.into() }
     }
@@ -40,13 +39,11 @@ impl Encryption {
     }
 
     /// The prefix of the provider that encrypts new values, or `None` if they are not encrypted.
-    #[must_use]
     pub fn seal(&self, kind: Kind) -> Option<&Str> {
         self.rule_for(kind)?.providers.first().filter(|prefix| !prefix.is_empty())
     }
 
     /// Whether a stored value can be decrypted. `seal` is its provider prefix, if it is encrypted.
-    #[must_use]
     pub fn opens(&self, kind: Kind, seal: Option<&Str>) -> bool {
         let prefix = seal.map(Str::as_str).unwrap_or_default();
         match self.rule_for(kind) {

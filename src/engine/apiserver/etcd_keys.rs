@@ -9,13 +9,11 @@ use super::{service_allocator, write_txn};
 pub use crate::aliases::apiserver_etcd_keys::*;
 
 /// The key prefix of a kind, including the trailing slash.
-#[must_use]
 pub const fn prefix(kind: Kind) -> &'static str {
     kind.facts().etcd
 }
 
 /// The key of one object.
-#[must_use]
 pub fn key(kind: Kind, object: &ObjectKey) -> Key {
     let prefix = prefix(kind);
     let ObjectKey { namespace, name } = object;

@@ -39,7 +39,6 @@ impl ApiServer {
 
     /// Whether the external write with this number has been answered.
     #[doc(hidden)]
-    #[must_use]
     pub fn has_result(&self, id: u64) -> bool {
         self.external_results.contains_key(&id)
     }

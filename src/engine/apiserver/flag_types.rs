@@ -18,7 +18,6 @@ pub struct PluginNames(Vec<&'static str>);
 
 impl PluginNames {
     /// Whether the set contains this plugin.
-    #[must_use]
     pub fn contains(&self, name: &str) -> bool {
         self.0.contains(&name)
     }
@@ -41,20 +40,17 @@ pub struct NodePortRange {
 
 impl Cidr {
     /// The number of addresses in the range.
-    #[must_use]
     pub const fn size(&self) -> u32 {
         1 << (32 - self.bits as u32)
     }
 
     /// The address at `offset` from the base.
-    #[must_use]
     pub fn address(&self, offset: u32) -> Str {
         let [a, b, c, d] = (self.base + offset).to_be_bytes();
         Str::from(format!("{a}.{b}.{c}.{d}"))
     }
 
     /// Whether `address` can be given to a Service: neither the base nor the broadcast address.
-    #[must_use]
     pub fn contains(&self, address: &str) -> bool {
         let last = self.base + (self.size() - 1);
         parse_address(address).is_some_and(|number| number > self.base && number < last)

@@ -66,7 +66,6 @@ pub struct ApiLoadBalancer {
 
 impl ApiLoadBalancer {
     /// Creates a load balancer for these API servers.
-    #[must_use]
     pub fn new(config: BalancerConfig, servers: &[Slot]) -> Self {
         let unknown =
             |slot: &Slot| BackendHealth { slot: *slot, up: false, check_pending: false, streak: 0 };

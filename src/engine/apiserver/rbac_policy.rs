@@ -104,7 +104,6 @@ impl ApiServer {
     }
 
     /// Whether a component's request could be denied, because it lost a role or RBAC is disabled.
-    #[must_use]
     pub fn misses_roles(&self) -> bool {
         let mut modes = self.config.access.authorization_mode.0.iter();
         self.has_default_roles == Some(false)

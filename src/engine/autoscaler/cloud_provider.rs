@@ -81,7 +81,6 @@ pub struct SimulatedCloud {
 
 impl SimulatedCloud {
     /// A cloud that reaches the API servers through `balancer`.
-    #[must_use]
     pub fn new(groups: Arc<[NodeGroup]>, clients: Vec<Slot>, balancer: Slot) -> Self {
         let stage = |exists: bool| {
             if exists {
@@ -113,7 +112,6 @@ impl SimulatedCloud {
     }
 
     /// Whether a process's machine is unprovisioned or still booting.
-    #[must_use]
     pub fn is_off(&self, slot: Slot) -> bool {
         matches!(
             self.instance_state_of(slot),
@@ -122,7 +120,6 @@ impl SimulatedCloud {
     }
 
     /// The names of the machines that are booting.
-    #[must_use]
     pub fn booting(&self) -> OrderedSet<&str> {
         let groups = self.groups.iter().zip(&self.states);
         let machines = groups.flat_map(|(group, state)| group.machines.iter().zip(&state.stages));
@@ -140,7 +137,6 @@ impl SimulatedCloud {
     }
 
     /// Whether a process's machine has just been provisioned, with an empty disk.
-    #[must_use]
     pub fn is_fresh(&self, slot: Slot, now: SimTime) -> bool {
         matches!(self.instance_state_of(slot), Some(InstanceState::Running(_, since)) if since == now)
     }

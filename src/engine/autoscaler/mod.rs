@@ -119,7 +119,6 @@ pub struct Autoscaler {
 impl Autoscaler {
     /// Creates an autoscaler that reaches the API servers through `balancer` and requests machines from
     /// `cloud`.
-    #[must_use]
     pub fn new(
         config: Config,
         groups: Arc<[NodeGroupLimits]>,
@@ -212,7 +211,6 @@ impl Autoscaler {
     }
 
     /// When each node became unneeded, by node name.
-    #[must_use]
     pub const fn unneeded(&self) -> &OrderedMap<Str, SimTime> {
         &self.unneeded
     }

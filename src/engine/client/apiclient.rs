@@ -104,7 +104,6 @@ pub struct ApiClient<T> {
 impl<T: Clone + std::fmt::Debug> ApiClient<T> {
     /// Creates a client that reaches the API servers through `balancer`. `wrap` converts a client timer to a
     /// message for the component.
-    #[must_use]
     pub fn new(config: ClientConfig, balancer: Slot, wrap: fn(ClientTimer) -> Msg) -> Self {
         ApiClient {
             connection: ServerConnection::new(&config, balancer, wrap),
@@ -246,25 +245,21 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
     }
 
     /// The credentials that the client presents.
-    #[must_use]
     pub const fn login(&self) -> Option<&Arc<Login>> {
         self.config.login.as_ref()
     }
 
     /// The API server that serves this client, when there is one.
-    #[must_use]
     pub const fn server(&self) -> Option<Slot> {
         self.connection.server()
     }
 
     /// The number of queued and unanswered calls.
-    #[must_use]
     pub fn in_flight(&self) -> usize {
         self.pending.len() + self.limited.len() + self.unlimited.len()
     }
 
     /// The client's user name.
-    #[must_use]
     pub const fn user(&self) -> &Str {
         &self.config.user
     }

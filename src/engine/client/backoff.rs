@@ -26,7 +26,6 @@ pub struct BackOff<K> {
 
 impl BackOffEntry {
     /// The current delay.
-    #[must_use]
     pub const fn delay(&self) -> Span {
         self.delay
     }
@@ -42,13 +41,11 @@ impl BackOffEntry {
     }
 
     /// Whether twice `max` passed from the last failure to `event`.
-    #[must_use]
     pub fn is_expired(&self, max: Span, event: SimTime) -> bool {
         event.since(self.last_update) > max * 2
     }
 
     /// Whether the delay, counted from `event`, is not over at `now`.
-    #[must_use]
     pub fn holds(&self, max: Span, event: SimTime, now: SimTime) -> bool {
         !self.delay.is_zero() && !self.is_expired(max, event) && now.since(event) < self.delay
     }
@@ -56,13 +53,11 @@ impl BackOffEntry {
 
 impl<K: Ord> BackOff<K> {
     /// Creates a backoff whose delays grow from `initial` to `max`.
-    #[must_use]
     pub const fn new(initial: Span, max: Span) -> Self {
         BackOff { initial, max, entries: OrderedMap::new() }
     }
 
     /// The current delay for `key`, or zero before the first failure.
-    #[must_use]
     pub fn get(&self, key: &K) -> Span {
         self.entries.get(key).map_or(Span::ZERO, BackOffEntry::delay)
     }
@@ -75,13 +70,11 @@ impl<K: Ord> BackOff<K> {
     }
 
     /// Whether `key` must wait: its delay, counted from `event`, is not over.
-    #[must_use]
     pub fn is_in_back_off_since(&self, key: &K, event: SimTime, now: SimTime) -> bool {
         self.entries.get(key).is_some_and(|entry| entry.holds(self.max, event, now))
     }
 
     /// Whether `key` must wait: at `event` its delay, counted from its last failure, is not over.
-    #[must_use]
     pub fn is_in_back_off_since_update(&self, key: &K, event: SimTime) -> bool {
         self.entries.get(key).is_some_and(|entry| {
             !entry.is_expired(self.max, event) && event.since(entry.last_update) < entry.delay
@@ -100,7 +93,6 @@ impl<K: Ord> BackOff<K> {
     }
 
     /// Whether `key` has a recorded failure.
-    #[must_use]
     pub fn contains(&self, key: &K) -> bool {
         self.entries.contains_key(key)
     }
@@ -139,7 +131,6 @@ pub struct ExponentialBackoff {
 
 impl ExponentialBackoff {
     /// Creates a backoff at its initial delay.
-    #[must_use]
     pub const fn new(config: ExponentialBackoffConfig) -> Self {
         ExponentialBackoff { config, delay: config.initial, last: SimTime::ZERO }
     }

@@ -50,13 +50,11 @@ pub struct ClientConfig {
 
 impl ClientConfig {
     /// The defaults for `user`.
-    #[must_use]
     pub fn new(user: impl Into<Str>) -> Self {
         ClientConfig { user: user.into(), ..ClientConfig::default() }
     }
 
     /// The defaults for a component that uses a `kube-system` service account.
-    #[must_use]
     pub fn of_account(name: &str) -> Self {
         let Signer { user, login } = Signer::of_system(name);
         ClientConfig { user, login, ..ClientConfig::default() }
@@ -111,13 +109,11 @@ pub struct Signer {
 
 impl Signer {
     /// A service account with a cluster-issued token, given its full user name.
-    #[must_use]
     pub fn issued(user: Str) -> Self {
         Signer { user, login: Some(Arc::new(Login::issued())) }
     }
 
     /// The `kube-system` service account called `name`.
-    #[must_use]
     pub fn of_system(name: &str) -> Self {
         Signer::issued(user_name(&NS_KUBE_SYSTEM, name))
     }
@@ -136,7 +132,6 @@ impl CallOptions {
     /// The options of a kubelet's heartbeat client: no rate limit, and the renew interval as `timeout`.
     ///
     /// Source: kubernetes/kubernetes:cmd/kubelet/app/server.go (`heartbeatClientConfig`).
-    #[must_use]
     pub const fn heartbeat(timeout: Span) -> Self {
         CallOptions { timeout: Some(timeout), unlimited: true }
     }

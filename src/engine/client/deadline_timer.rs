@@ -42,7 +42,6 @@ impl DeadlineTimer {
     }
 
     /// Whether the timer is set.
-    #[must_use]
     pub const fn armed(&self) -> bool {
         self.timer.armed()
     }

@@ -35,7 +35,6 @@ pub enum EventsInput {
 
 impl EventsInput {
     /// The lane of the recorder that this input is for. `None` for timers, which go to all recorders.
-    #[must_use]
     pub const fn lane(&self) -> Option<u64> {
         match self {
             EventsInput::Answer(number, _) => Some(*number >> LANE_BITS),
@@ -98,7 +97,6 @@ pub struct EventsConfig {
 
 impl EventsConfig {
     /// The defaults for a component. `host` is set for kubelets.
-    #[must_use]
     pub fn new(component: impl Into<Str>, host: impl Into<Str>) -> Self {
         EventsConfig {
             source: EventSource { component: component.into(), host: host.into() },
@@ -153,7 +151,6 @@ pub struct EventRecorder {
 
 impl EventRecorder {
     /// Creates a recorder.
-    #[must_use]
     pub fn new(config: EventsConfig) -> Self {
         EventRecorder {
             correlator: Shared::new(Correlator::new(config.correlate)),
@@ -225,13 +222,11 @@ impl EventRecorder {
     }
 
     /// How many events were dropped because the queue was full.
-    #[must_use]
     pub const fn dropped(&self) -> u64 {
         self.dropped
     }
 
     /// How many events are not written yet.
-    #[must_use]
     pub fn pending(&self) -> usize {
         self.queue.len() + self.in_flight.len() + self.retries.len()
     }

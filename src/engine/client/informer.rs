@@ -63,7 +63,6 @@ pub struct Informer<R> {
 
 impl<R: Resource> Informer<R> {
     /// An informer of all objects of its kind.
-    #[must_use]
     pub fn new(id: InformerId) -> Self {
         let scope = Scope::default();
         Informer { id, scope, resync: None, lister: Lister::default(), synced: false }
@@ -91,13 +90,11 @@ impl<R: Resource> Informer<R> {
     }
 
     /// The ID of this informer.
-    #[must_use]
     pub const fn id(&self) -> InformerId {
         self.id
     }
 
     /// The namespace and selectors that the informer watches.
-    #[must_use]
     pub const fn scope(&self) -> &Scope {
         &self.scope
     }
@@ -107,19 +104,16 @@ impl<R: Resource> Informer<R> {
     }
 
     /// Whether the first list has arrived.
-    #[must_use]
     pub const fn has_synced(&self) -> bool {
         self.synced
     }
 
     /// The indexed cache of objects.
-    #[must_use]
     pub const fn lister(&self) -> &Lister<R> {
         &self.lister
     }
 
     /// Looks up a cached object by key.
-    #[must_use]
     pub fn get(&self, key: &ObjectKey) -> Option<&Arc<R>> {
         self.lister.get(key)
     }
@@ -195,19 +189,16 @@ impl<R: Resource> Delta<R> {
     }
 
     /// The current object, or its last version if it was deleted.
-    #[must_use]
     pub fn object(&self) -> &Arc<R> {
         self.new.as_ref().or(self.old.as_ref()).expect("a delta has an old or a new object")
     }
 
     /// The object's namespace and name.
-    #[must_use]
     pub fn key(&self) -> ObjectKey {
         self.object().key()
     }
 
     /// Whether the object was deleted.
-    #[must_use]
     pub const fn is_deletion(&self) -> bool {
         self.new.is_none()
     }

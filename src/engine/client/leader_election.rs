@@ -55,7 +55,6 @@ pub struct LeaderConfig {
 
 impl LeaderConfig {
     /// Creates the default settings for a Lease and a candidate.
-    #[must_use]
     pub fn new(lease: ObjectKey, identity: impl Into<Str>) -> Self {
         LeaderConfig {
             lease,
@@ -117,7 +116,6 @@ pub struct LeaderElector {
 
 impl LeaderElector {
     /// Creates a stopped elector.
-    #[must_use]
     pub fn new(config: LeaderConfig) -> Self {
         LeaderElector {
             identity: config.identity.clone(),
@@ -159,19 +157,16 @@ impl LeaderElector {
     }
 
     /// Whether this candidate is the leader.
-    #[must_use]
     pub const fn is_leader(&self) -> bool {
         self.is_leader
     }
 
     /// The last observed holder of the Lease.
-    #[must_use]
     pub fn leader(&self) -> Option<&Str> {
         self.observed.as_ref().map(|lease| &lease.spec.holder_identity)
     }
 
     /// The candidate's identity, including its random suffix.
-    #[must_use]
     pub const fn identity(&self) -> &Str {
         &self.identity
     }

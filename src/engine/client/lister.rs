@@ -41,19 +41,16 @@ impl<R: Resource> Default for Lister<R> {
 
 impl<R: Resource> Lister<R> {
     /// Looks up an object by key.
-    #[must_use]
     pub fn get(&self, key: &ObjectKey) -> Option<&Arc<R>> {
         self.store.get(key).and_then(R::of)
     }
 
     /// The number of cached objects.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.store.len()
     }
 
     /// Whether the cache is empty.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
@@ -78,7 +75,6 @@ impl<R: Resource> Lister<R> {
     }
 
     /// How many objects are under `key` in one index.
-    #[must_use]
     pub fn count(&self, index: IndexId, key: &IndexKey) -> usize {
         self.store.indexed_keys(index, key).map_or(0, OrderedSet::len)
     }

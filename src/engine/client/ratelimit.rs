@@ -21,14 +21,12 @@ pub struct TokenBucket {
 
 impl TokenBucket {
     /// Creates a bucket with this rate and burst size. A `qps` of 0 means no limit.
-    #[must_use]
     pub fn new(qps: u32, burst: u32) -> Self {
         let interval = Span::nanos(SECOND_NS.checked_div(u64::from(qps)).unwrap_or(0));
         TokenBucket::every(interval, burst)
     }
 
     /// Creates a bucket that refills one token per `interval` and holds `burst` tokens (at least one).
-    #[must_use]
     pub fn every(interval: Span, burst: u32) -> Self {
         let tolerance = interval * u64::from(burst.max(1));
         TokenBucket { interval, tolerance, full_at: SimTime::ZERO }
@@ -51,7 +49,6 @@ impl TokenBucket {
     }
 
     /// How long until there is a token.
-    #[must_use]
     pub fn wait(&self, now: SimTime) -> Span {
         let after = self.full_at.max(now) + self.interval;
         after.since(now) - self.tolerance

@@ -32,7 +32,6 @@ impl Default for RetryLimit {
 ///
 /// Source: kubernetes/client-go:util/workqueue/default_rate_limiters.go
 /// `ItemExponentialFailureRateLimiter`.
-#[must_use]
 pub fn requeue_delay(base: Span, max: Span, failures: u32) -> Span {
     1u64.checked_shl(failures).map_or(max, |factor| base.saturating_mul(factor).min(max))
 }
@@ -73,7 +72,6 @@ impl<K: Ord + Clone> Default for WorkQueue<K> {
 
 impl<K: Ord + Clone> WorkQueue<K> {
     /// An empty queue.
-    #[must_use]
     pub fn new(limit: RetryLimit) -> Self {
         WorkQueue {
             limit,
@@ -132,7 +130,6 @@ impl<K: Ord + Clone> WorkQueue<K> {
     }
 
     /// The number of times `key` failed since the last `forget`.
-    #[must_use]
     pub fn num_requeues(&self, key: &K) -> u32 {
         self.failures.get(key).copied().unwrap_or(0)
     }
@@ -157,13 +154,11 @@ impl<K: Ord + Clone> WorkQueue<K> {
     }
 
     /// When the next delayed key is due, if any.
-    #[must_use]
     pub fn next_due(&self) -> Option<SimTime> {
         self.delayed.first_key_value().map(|((at, _), _)| *at)
     }
 
     /// Whether `key` is scheduled for later.
-    #[must_use]
     pub fn is_delayed(&self, key: &K) -> bool {
         self.due.contains_key(key)
     }
@@ -179,19 +174,16 @@ impl<K: Ord + Clone> WorkQueue<K> {
     }
 
     /// The number of ready keys, excluding delayed ones.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.ready.len()
     }
 
     /// Whether no key is ready. Delayed keys are ignored.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.ready.is_empty()
     }
 
     /// Whether no key is ready, delayed or being processed.
-    #[must_use]
     pub fn is_idle(&self) -> bool {
         self.states.is_empty() && self.delayed.is_empty()
     }

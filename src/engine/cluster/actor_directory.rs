@@ -133,13 +133,11 @@ impl ActorCounts {
     }
 
     /// The total number of slots.
-    #[must_use]
     pub fn total(self) -> u32 {
         self.authorizer_base() + self.authorizers
     }
 
     /// The slot of a component.
-    #[must_use]
     pub fn slot(self, role: ActorRole) -> Slot {
         Slot(match role {
             ActorRole::Kubectl => 0,
@@ -160,7 +158,6 @@ impl ActorCounts {
     }
 
     /// The component in a slot.
-    #[must_use]
     pub fn role(self, slot: Slot) -> Option<ActorRole> {
         let Slot(number) = slot;
         Some(match number {
@@ -225,7 +222,6 @@ impl Directory {
     }
 
     /// The number of components of each type.
-    #[must_use]
     pub fn counts(&self) -> ActorCounts {
         ActorCounts {
             control_planes: self.inner.control_planes,
@@ -238,57 +234,48 @@ impl Directory {
     }
 
     /// The slot of a component.
-    #[must_use]
     pub fn slot(&self, role: ActorRole) -> Slot {
         self.counts().slot(role)
     }
 
     /// The component in a slot.
-    #[must_use]
     pub fn role(&self, slot: Slot) -> Option<ActorRole> {
         self.counts().role(slot)
     }
 
     /// The display name of a slot, such as `etcd-1` or `kubelet@n1`.
-    #[must_use]
     pub fn name(&self, slot: Slot) -> Str {
         self.inner.names.get(slot.index()).cloned().unwrap_or(arcstr::literal!("outside"))
     }
 
     /// The slot called `name`.
-    #[must_use]
     pub fn find(&self, name: &str) -> Option<Slot> {
         self.inner.by_name.get(name).copied()
     }
 
     /// All slots' names, in the order of the slots.
-    #[must_use]
     pub fn names(&self) -> &[Str] {
         &self.inner.names
     }
 
     /// The machine that hosts a slot.
-    #[must_use]
     pub fn machine_of(&self, slot: Slot) -> Option<&ClusterMachine> {
         let number = *self.inner.machine_of.get(slot.index())?;
         self.inner.machines.get(number as usize)
     }
 
     /// The machine called `name`.
-    #[must_use]
     pub fn machine(&self, name: &str) -> Option<&ClusterMachine> {
         let number = *self.inner.machine_by_name.get(name)?;
         self.inner.machines.get(number as usize)
     }
 
     /// All machines: control planes, workers, then those without nodes.
-    #[must_use]
     pub fn machines(&self) -> &[ClusterMachine] {
         &self.inner.machines
     }
 
     /// The network site that a zone's hosts are attached to.
-    #[must_use]
     pub fn zone(&self, name: &str) -> Option<SiteId> {
         self.inner.zones.get(name).copied()
     }

@@ -84,13 +84,11 @@ impl Cluster {
     }
 
     /// The cloud machines that are booting.
-    #[must_use]
     pub fn booting(&self) -> OrderedSet<&str> {
         self.cloud().map(SimulatedCloud::booting).unwrap_or_default()
     }
 
     /// Whether a process's cloud machine is unprovisioned or still booting.
-    #[must_use]
     pub fn has_no_machine(&self, slot: Slot) -> bool {
         self.cloud().is_some_and(|cloud| cloud.is_off(slot))
     }

@@ -55,13 +55,11 @@ impl Cluster {
     }
 
     /// Whether an API server could deny a request from a cluster component.
-    #[must_use]
     pub fn misses_roles(&self) -> bool {
         self.api_servers.iter().any(|server| server.misses_roles())
     }
 
     /// Whether any lookup was assumed to succeed although a DNS pod on the control plane was unreachable.
-    #[must_use]
     pub const fn assumes_dns(&self) -> bool {
         self.assumes_dns
     }

@@ -44,7 +44,6 @@ impl Cluster {
     }
 
     /// The encryption providers used in a snapshot that the current API servers lack.
-    #[must_use]
     pub fn lacks_keys_of(&self, backup: &Backup) -> OrderedSet<Key> {
         // This image holds only the latest version of each key.
         let newest = MvccStore::for_new_cluster(&backup.image, 1).versions;
@@ -53,7 +52,6 @@ impl Cluster {
     }
 
     /// The on-disk pairs with this key prefix, in key order. Empty if all members have lost their disks.
-    #[must_use]
     pub fn stored_pairs(&self, prefix: &str) -> Vec<Arc<KeyValue>> {
         if self.etcd.iter().all(|member| member.disk().is_lost()) {
             return Vec::new();
@@ -63,7 +61,6 @@ impl Cluster {
     }
 
     /// The newest revision that any member knows.
-    #[must_use]
     pub fn etcd_revision(&self) -> Revision {
         self.etcd.iter().map(|member| member.store().revision()).max().unwrap_or(0)
     }
@@ -91,14 +88,12 @@ impl Cluster {
     }
 
     /// Whether a slot is that of an etcd member without a data directory.
-    #[must_use]
     pub fn has_lost_its_disk(&self, slot: Slot) -> bool {
         self.member_at(slot).is_some_and(|(_, member)| member.disk().is_lost())
     }
 
     /// Whether a slot is an etcd member that cannot start, because it lost its data directory or was removed
     /// from the cluster.
-    #[must_use]
     pub fn is_shut_out(&self, slot: Slot) -> bool {
         self.member_at(slot).is_some_and(|(index, member)| {
             member.disk().is_lost() || member.is_removed() || self.etcd.is_replaced(index)
@@ -115,7 +110,6 @@ impl Cluster {
     }
 
     /// Whether this slot's member has been added to the cluster but has never started.
-    #[must_use]
     pub fn is_awaited(&self, slot: Slot) -> bool {
         self.member_at(slot).is_some_and(|(index, _)| self.etcd.await_member(index))
     }

@@ -11,7 +11,6 @@ impl Cluster {
     /// The API servers in the order in which an outside client tries them: first those that the load
     /// balancer considers healthy.
     #[doc(hidden)]
-    #[must_use]
     pub fn api_servers_by_health(&self) -> Vec<(Slot, &ApiServer)> {
         let slots = (0..).map(|number| self.directory.slot(ActorRole::ApiServer(number)));
         let servers = self.api_servers.iter().zip(slots).map(|(server, slot)| (slot, &**server));
@@ -31,7 +30,6 @@ impl Cluster {
 
     /// The credentials of kubectl's current context.
     #[doc(hidden)]
-    #[must_use]
     pub fn current_context(&self) -> Credentials<'_> {
         self.kubectl.credentials()
     }

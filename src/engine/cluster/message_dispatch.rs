@@ -77,7 +77,6 @@ pub(super) struct NodeActors {
 
 impl Cluster {
     /// The mapping from slots to components and machines.
-    #[must_use]
     pub fn directory(&self) -> &Directory {
         &self.directory
     }

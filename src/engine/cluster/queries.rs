@@ -42,7 +42,6 @@ pub enum ElectionGroup {
 
 impl Cluster {
     /// The slot of a group's leader, if it has one.
-    #[must_use]
     pub fn leader(&self, group: ElectionGroup, alive: impl Fn(Slot) -> bool) -> Option<Slot> {
         let slot = |role: fn(u32) -> ActorRole, n: usize| {
             self.directory.slot(role(u32::try_from(n).unwrap_or(u32::MAX)))
@@ -75,7 +74,6 @@ impl Cluster {
     }
 
     /// All stored objects of one kind, sorted by key.
-    #[must_use]
     pub fn stored(&self, kind: Kind) -> Vec<Object> {
         let range = KeyRange::prefix(crate::apiserver::etcd_keys::prefix(kind));
         let pairs = self.etcd.newest().newest(&range);
@@ -83,7 +81,6 @@ impl Cluster {
     }
 
     /// All stored keys as a single revision, used to initialize observers of a pre-existing cluster.
-    #[must_use]
     pub fn everything(&self) -> AppliedRevision {
         let range = KeyRange::from_key("\0");
         let pairs = self.etcd.newest().newest(&range);
@@ -96,7 +93,6 @@ impl Cluster {
     }
 
     /// Looks up an object in etcd.
-    #[must_use]
     pub fn find(&self, kind: Kind, key: &ObjectKey) -> Option<Object> {
         let range = KeyRange::single(crate::apiserver::etcd_keys::key(kind, key));
         let pair = self.etcd.newest().newest(&range).next();
@@ -104,7 +100,6 @@ impl Cluster {
     }
 
     /// The slot of a node's container runtime.
-    #[must_use]
     pub fn runtime_of(&self, name: &str) -> Option<Slot> {
         let machine = self.directory.machine(name)?;
         let is_runtime =
@@ -113,7 +108,6 @@ impl Cluster {
     }
 
     /// The container runtime of a node.
-    #[must_use]
     pub fn runtime(&self, name: &str) -> Option<&Runtime> {
         let ActorRole::Runtime(number) = self.directory.role(self.runtime_of(name)?)? else {
             return None;
@@ -122,7 +116,6 @@ impl Cluster {
     }
 
     /// Whether a node's kubelet has stopped delaying the machine's shutdown.
-    #[must_use]
     pub fn lets_go(&self, name: &str) -> bool {
         let role = self.runtime_of(name).and_then(|slot| self.directory.role(slot));
         let Some(ActorRole::Runtime(number)) = role else { return true };
@@ -131,20 +124,17 @@ impl Cluster {
     }
 
     /// How long a machine that is shut down waits for its pods.
-    #[must_use]
     pub fn shutdown_grace_period(&self) -> Span {
         self.nodes.first().map_or(Span::ZERO, |node| node.kubelet.shutdown_grace_period())
     }
 
     /// The packet rules of a Service in the kernel of the machine called `name`.
-    #[must_use]
     pub fn rules_on(&self, name: &str, service: &ObjectKey) -> Option<&ServiceRules> {
         self.runtime(name)?.rules(service)
     }
 
     /// Whether a program is listening on one of an endpoint's ports. Endpoints outside the simulation are
     /// assumed to listen.
-    #[must_use]
     pub fn listens(&self, slice: &EndpointSlice, endpoint: &Endpoint, now: SimTime) -> bool {
         let Some(runtime) = self.runtime(&endpoint.node_name) else { return true };
         let pod = endpoint.target_ref.as_ref().map(|pod| pod.key()).unwrap_or_default();
@@ -156,53 +146,45 @@ impl Cluster {
     }
 
     /// The TTL of cluster DNS records.
-    #[must_use]
     pub fn dns_ttl(&self) -> crate::kernel::Span {
         self.nodes.first().map(|node| node.runtime.dns_ttl()).unwrap_or_default()
     }
 
     /// The actual state of a node's pods at `now`, regardless of what has been reported.
-    #[must_use]
     pub fn aboard(&self, name: &str, now: SimTime) -> Vec<(Arc<Pod>, PodActivity)> {
         let pods = self.runtime(name).into_iter().flat_map(|runtime| runtime.aboard(now));
         pods.map(|(pod, activity)| (pod.clone(), activity)).collect()
     }
 
     /// The manually administered hosts of a scenario without Kubernetes.
-    #[must_use]
     pub fn hosts(&self) -> Option<&Hosts> {
         self.hosts.as_ref()
     }
 
     /// All clients of Services.
-    #[must_use]
     pub fn clients(&self) -> &[TrafficGenerator] {
         &self.clients
     }
 
     /// The node monitor grace period, after which a node without heartbeats is marked `Unknown`.
-    #[must_use]
     pub fn silence_allowed(&self) -> Option<Span> {
         let manager = self.controllers.first()?;
         Some(manager.config().node_lifecycle.monitor_grace_period)
     }
 
     /// The time of the next HorizontalPodAutoscaler sync, if a controller manager is active.
-    #[must_use]
     pub fn next_scaling(&self, now: SimTime) -> Option<SimTime> {
         let working = self.controllers.iter().find(|manager| manager.works())?;
         working.next_look("horizontal-pod-autoscaler-controller", now)
     }
 
     /// A scheduler's queue sizes: active, backoff, unschedulable and in flight.
-    #[must_use]
     pub fn scheduler_queue(&self, number: u32) -> Option<[usize; 4]> {
         let sizes = self.schedulers.get(usize::try_from(number).ok()?)?.queue().sizes();
         Some([sizes.active, sizes.backoff, sizes.unschedulable, sizes.in_flight])
     }
 
     /// The name, queued key count and active key count of each controller in a controller manager.
-    #[must_use]
     pub fn controller_loads(&self, number: u32) -> Vec<(&'static str, usize, usize)> {
         let manager = usize::try_from(number).ok().and_then(|n| self.controllers.get(n));
         let loads = manager.into_iter().flat_map(|manager| manager.loads());
@@ -210,14 +192,12 @@ impl Cluster {
     }
 
     /// The queue status of each controller in a controller manager, listing at most `max` keys.
-    #[must_use]
     pub fn controller_desks(&self, number: u32, max: usize) -> Vec<(&'static str, QueueStatus)> {
         let manager = usize::try_from(number).ok().and_then(|n| self.controllers.get(n));
         manager.into_iter().flat_map(|manager| manager.desks(max)).collect()
     }
 
     /// The etcd member with this zero-based index.
-    #[must_use]
     pub fn etcd_member(&self, number: usize) -> Option<&Member> {
         self.etcd.get(number)
     }
@@ -251,7 +231,6 @@ impl Cluster {
     }
 
     /// All members of etcd.
-    #[must_use]
     pub fn etcd(&self) -> impl ExactSizeIterator<Item = &Member> {
         self.etcd.iter()
     }
@@ -262,7 +241,6 @@ impl Cluster {
     }
 
     /// The number of unfinished kubectl commands.
-    #[must_use]
     pub fn kubectl_busy(&self) -> usize {
         self.kubectl.busy()
     }

@@ -11,14 +11,12 @@ use super::message_dispatch::Cluster;
 impl Cluster {
     /// The version history of all keys, from the most up-to-date member.
     #[doc(hidden)]
-    #[must_use]
     pub fn etcd_versions(&self) -> &KeyVersions {
         self.etcd.newest()
     }
 
     /// The API server with this zero-based index.
     #[doc(hidden)]
-    #[must_use]
     pub fn api_server_at(&self, number: u32) -> Option<&ApiServer> {
         self.api_servers.get(number as usize).map(|server| &**server)
     }
@@ -26,7 +24,6 @@ impl Cluster {
     /// The `resourceVersion` of the ConfigMap or Secret mounted in a pod's volume. Returns 0 if the object
     /// was missing, and `None` if the kubelet has no record.
     #[doc(hidden)]
-    #[must_use]
     pub fn mounted_version(&self, pod: &Pod, volume: &str, object: (Kind, &str)) -> Option<u64> {
         let role = self.directory.role(self.runtime_of(&pod.spec.node_name)?)?;
         let ActorRole::Runtime(number) = role else { return None };
@@ -35,7 +32,6 @@ impl Cluster {
 
     /// The metrics server, if one is installed.
     #[doc(hidden)]
-    #[must_use]
     pub fn metrics_server(&self) -> Option<&MetricsServer> {
         self.metrics.as_ref()
     }

@@ -18,7 +18,6 @@ macro_rules! components {
         }
 
         /// Lists the component, flag, source and current value of every setting.
-        #[must_use]
         pub fn settings(configs: &Configs) -> Vec<(&'static str, &'static str, &'static str, String)> {
             let mut all = Vec::new();
             $(for setting in $settings {

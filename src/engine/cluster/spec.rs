@@ -168,7 +168,6 @@ pub enum ClientLocation {
 
 impl ClientLocation {
     /// The node that the client runs on, or `None` if it is external.
-    #[must_use]
     pub const fn node(&self) -> Option<&Str> {
         match self {
             ClientLocation::Node(name) => Some(name),
@@ -266,7 +265,6 @@ impl Default for ClusterSpec {
 
 impl NodeSpec {
     /// A machine with 4 processors and 16 GiB, in the default zone.
-    #[must_use]
     pub fn named(name: impl Into<Str>) -> Self {
         NodeSpec {
             name: name.into(),
@@ -291,14 +289,12 @@ impl NodeSpec {
 
 impl ClusterSpec {
     /// A cluster with `count` equal workers `n1`, `n2`, …
-    #[must_use]
     pub fn with_workers(count: usize) -> Self {
         let nodes = (1..=count).map(|number| NodeSpec::named(format!("n{number}"))).collect();
         ClusterSpec { nodes, ..ClusterSpec::default() }
     }
 
     /// The zones that appear, sorted; at least one.
-    #[must_use]
     pub fn zones(&self) -> Vec<Str> {
         let machines = self.nodes.iter().chain(&self.control_plane_nodes);
         let node_zones = machines.map(|node| node.zone.clone());
@@ -313,7 +309,6 @@ impl ClusterSpec {
     }
 
     /// The zone of a control plane machine, by its number from 0.
-    #[must_use]
     pub fn control_plane_zone(&self, number: u32) -> Str {
         let configured = &self.control_plane_zones;
         let zones = if configured.is_empty() { self.zones() } else { configured.clone() };

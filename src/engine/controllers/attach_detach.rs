@@ -75,7 +75,6 @@ fn has_running_container(pod: &Pod) -> bool {
 /// Whether the pod still needs its volumes attached to its node.
 ///
 /// Source: kubernetes/kubernetes:pkg/volume/util/util.go `IsPodTerminated`.
-#[must_use]
 pub fn needs_volumes(pod: &Pod) -> bool {
     let terminated =
         pod.is_terminal() || pod.metadata.is_terminating() && !has_running_container(pod);
@@ -220,7 +219,6 @@ impl AttachDetachController {
 }
 
 /// Builds the VolumeAttachment that requests attaching `volume` to `node`.
-#[must_use]
 pub fn new_attachment(volume: &Str, node: &Str, attacher: Str) -> VolumeAttachment {
     let mut metadata = ObjectMeta::named("", attachment_name(volume, node));
     let finalizer = format!("external-attacher/{}", attacher.replace(['.', '/'], "-"));

@@ -18,23 +18,19 @@ pub type OldAndNew<'a, R> = (Option<&'a Arc<R>>, Option<&'a Arc<R>>);
 
 impl InformerEvent {
     /// The new object, or the last known state of a deleted one.
-    #[must_use]
     pub fn object(&self) -> &Object {
         self.new.as_ref().or(self.old.as_ref()).expect("a change has an old or a new object")
     }
 
-    #[must_use]
     pub fn kind(&self) -> Kind {
         self.object().kind()
     }
 
-    #[must_use]
     pub fn key(&self) -> ObjectKey {
         self.object().key()
     }
 
     /// The old and new objects as kind `R`, or `None` for another kind.
-    #[must_use]
     pub fn of<R: Resource>(&self) -> Option<OldAndNew<'_, R>> {
         if self.kind() != R::KIND {
             return None;

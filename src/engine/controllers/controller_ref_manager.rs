@@ -30,7 +30,6 @@ pub struct OwnershipClaims<R> {
 }
 
 /// Classifies `owned` (controlled by `owner`) and `orphans` (without a controller).
-#[must_use]
 pub fn claim_objects<'a, R: Resource>(
     owner: &ObjectMeta,
     selector: &LabelSelector,
@@ -49,26 +48,22 @@ pub fn claim_objects<'a, R: Resource>(
 
 impl<R: Resource> OwnershipClaims<R> {
     /// Whether there is nothing to adopt or release.
-    #[must_use]
     pub fn is_settled(&self) -> bool {
         self.adopt.is_empty() && self.release.is_empty()
     }
 
     /// The call that re-reads the owner, if there is anything to adopt.
-    #[must_use]
     pub fn recheck(&self, kind: Kind, owner: &ObjectMeta) -> Option<ApiCall> {
         (!self.adopt.is_empty()).then(|| ApiCall::Get { kind, key: owner.key() })
     }
 
     /// Whether the re-read owner has the same UID and is not terminating.
-    #[must_use]
     pub fn may_adopt(owner: &ObjectMeta, fresh: &CallResult) -> bool {
         response_object(fresh)
             .is_some_and(|object| object.meta().uid == owner.uid && !object.meta().is_terminating())
     }
 
     /// The writes: adoptions first, then releases.
-    #[must_use]
     pub fn patches(&self, kind: Kind, owner: &ObjectMeta) -> Vec<ApiCall> {
         let reference = owner_reference(kind, owner);
         let patch = |object: &Arc<R>, adopt: bool| ApiCall::Patch {
@@ -87,7 +82,6 @@ impl<R: Resource> OwnershipClaims<R> {
 }
 
 /// The reference that makes `owner` the managing controller of an object.
-#[must_use]
 pub fn owner_reference(kind: Kind, owner: &ObjectMeta) -> OwnerReference {
     OwnerReference {
         kind,

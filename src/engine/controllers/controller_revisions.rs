@@ -107,7 +107,6 @@ pub enum RevisionSearchStep {
 
 impl RevisionSearch {
     /// Starts the search from the cached revisions.
-    #[must_use]
     pub fn begin(view: &ControllerView<'_>, owner: &RevisionOwner<'_>) -> RevisionSearchStep {
         let owned = view.caches.controlled_by::<ControllerRevision>(owner.meta.uid);
         let orphans =
@@ -120,7 +119,6 @@ impl RevisionSearch {
     }
 
     /// Continues with the API responses.
-    #[must_use]
     pub fn answered(self, owner: &RevisionOwner<'_>, answers: &[CallResult]) -> RevisionSearchStep {
         match self {
             RevisionSearch::Claim(claiming) => RevisionSearch::on_claimed(
@@ -179,7 +177,6 @@ pub fn sort_revisions(revisions: &mut [Arc<ControllerRevision>]) {
 
 impl DesiredRevision {
     /// The revision of `template` for its owner.
-    #[must_use]
     pub fn new(
         (kind, owner): (Kind, &ObjectMeta),
         template: &PodTemplateSpec,
@@ -195,7 +192,6 @@ impl DesiredRevision {
     }
 
     /// Searches the existing revisions, which must be sorted oldest first.
-    #[must_use]
     pub fn find(mut self, revisions: &[Arc<ControllerRevision>]) -> RevisionLookup {
         let last = revisions.last();
         self.revision = last.map_or(1, |last| last.revision + 1);
@@ -220,7 +216,6 @@ impl DesiredRevision {
     }
 
     /// Builds the ControllerRevision.
-    #[must_use]
     pub fn object(&self) -> ControllerRevision {
         let (kind, owner) = &self.owner;
         let json = serde_json::to_vec(&self.data).unwrap_or_default();
@@ -239,7 +234,6 @@ impl DesiredRevision {
 
 impl PendingRevisionCall {
     /// Continues with the API response.
-    #[must_use]
     pub fn answered(self, answers: &[CallResult]) -> RevisionLookup {
         let object = answers.first().and_then(response_object);
         let revision = object.and_then(Object::as_kind::<ControllerRevision>).cloned();
@@ -277,14 +271,12 @@ impl PendingRevisionCall {
     }
 }
 
-#[must_use]
 pub fn delete_revision(revision: &ControllerRevision) -> ApiCall {
     let key: ObjectKey = revision.key();
     ApiCall::Delete { kind: Kind::ControllerRevision, key, options: DeleteOptions::default() }
 }
 
 /// The hash in the name of a revision.
-#[must_use]
 pub fn revision_hash(revision: &ControllerRevision) -> Str {
     revision.metadata.labels.get(&LABEL_HASH).cloned().unwrap_or_default()
 }

@@ -156,14 +156,12 @@ pub trait Controller: Clone + Debug + Send + Sync + 'static {
     }
 
     /// The verb and subresource that the upstream controller uses for this call, if they differ.
-    #[must_use]
     fn spelled(call: &ApiCall) -> Option<Spelling> {
         let _ = call;
         None
     }
 
     /// The rate limit for retries.
-    #[must_use]
     fn retry_limit() -> RetryLimit {
         RetryLimit::default()
     }
@@ -175,7 +173,6 @@ pub trait Controller: Clone + Debug + Send + Sync + 'static {
     }
 
     /// Whether the controller watches `kind`.
-    #[must_use]
     fn hears_of(kind: Kind) -> bool {
         Self::KINDS.contains(&kind)
     }
@@ -306,13 +303,11 @@ pub struct PendingEvent {
 
 impl PendingEvent {
     /// Creates a `Normal` Event.
-    #[must_use]
     pub fn normal(about: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
         PendingEvent { about, kind: EventType::Normal, reason, message: message.into() }
     }
 
     /// Creates a `Warning` Event.
-    #[must_use]
     pub fn warning(about: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
         PendingEvent { about, kind: EventType::Warning, reason, message: message.into() }
     }
@@ -328,7 +323,6 @@ pub struct EventBuilder {
 
 impl EventBuilder {
     /// Creates an empty builder for the given object.
-    #[must_use]
     pub fn about(kind: Kind, meta: &ObjectMeta) -> Self {
         EventBuilder { about: ObjectReference::to(kind, meta), said: Vec::new() }
     }
@@ -403,13 +397,11 @@ pub struct QueueHandle<'a, K> {
 }
 
 /// The object in a successful response.
-#[must_use]
 pub fn response_object(result: &CallResult) -> Option<&Object> {
     if let Ok(ApiOk::Object(object)) = result { Some(object) } else { None }
 }
 
 /// The re-read object, or `None` if it was deleted or has a different UID.
-#[must_use]
 pub fn refetched_object<'a, R: Resource>(
     results: &'a [CallResult],
     cached: &R,
@@ -419,7 +411,6 @@ pub fn refetched_object<'a, R: Resource>(
 }
 
 /// Whether a call failed with an error other than `NotFound`.
-#[must_use]
 pub fn is_failure(result: &CallResult) -> bool {
     result.as_ref().is_err_and(|status| status.reason != StatusReason::NotFound)
 }

@@ -82,7 +82,6 @@ impl Expectations {
     }
 
     /// Whether the expectations for `key` are fulfilled or expired.
-    #[must_use]
     pub fn satisfied(&self, key: &ObjectKey, now: Time) -> bool {
         self.by_key.get(key).is_none_or(|expected| {
             let fulfilled = expected.creations == 0 && expected.deletions.is_empty();

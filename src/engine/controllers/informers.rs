@@ -99,7 +99,6 @@ macro_rules! caches {
         }
 
         impl Caches {
-            #[must_use]
             pub fn new() -> Self {
                 let others = Kind::ALL.into_iter().filter(|kind| uses_metadata_cache(*kind));
                 let mut caches = Caches {
@@ -134,7 +133,6 @@ macro_rules! caches {
             }
 
             /// Whether all informers have received their initial list.
-            #[must_use]
             pub fn have_synced(&self) -> bool {
                 self.others.have_synced() $(&& self.$field.has_synced())*
             }
@@ -175,7 +173,6 @@ macro_rules! caches {
             }
 
             /// The object called `key`, of any kind.
-            #[must_use]
             pub fn object(&self, kind: Kind, key: &ObjectKey) -> Option<Object> {
                 $(if kind == Kind::$kind {
                     return self.$field.get(key).cloned().map(Resource::into_object);
@@ -184,7 +181,6 @@ macro_rules! caches {
             }
 
             /// The objects of one kind in a namespace.
-            #[must_use]
             pub fn objects_in(&self, kind: Kind, namespace: &str) -> Vec<Object> {
                 $(if kind == Kind::$kind {
                     let all = self.in_namespace::<$kind>(namespace);
@@ -194,7 +190,6 @@ macro_rules! caches {
             }
 
             /// The key of the object with this kind and UID.
-            #[must_use]
             pub fn find(&self, kind: Kind, uid: Uid) -> Option<ObjectKey> {
                 self.places.get(&(kind, uid)).cloned()
             }
@@ -211,7 +206,6 @@ macro_rules! caches {
             }
 
             /// How many objects `uid` owns.
-            #[must_use]
             pub fn count_dependents(&self, uid: Uid) -> usize {
                 let further = self.further_owners.get(&uid).map_or(0, OrderedSet::len);
                 further $(+ self.count_controlled_by::<$kind>(uid))*
@@ -356,7 +350,6 @@ impl Caches {
 
     /// Resolves a referenced kind, which for a custom resource is only a name. Returns `None` if it is not
     /// served.
-    #[must_use]
     pub fn served(&self, kind: Kind) -> Option<Kind> {
         if matches!(kind, Kind::Custom(_)) {
             return self.custom_kinds().find(|custom| *custom == kind);

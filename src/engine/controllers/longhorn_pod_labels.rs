@@ -24,7 +24,6 @@ pub use crate::aliases::controllers_longhorn_pod_labels::*;
 const SERVERS: [&str; 3] = ["admission-webhook", "conversion-webhook", "recovery-backend"];
 
 /// The labels that the pods add to themselves, if `object` is the Longhorn manager DaemonSet.
-#[must_use]
 pub fn manager_pod_labels(object: &Object) -> Option<Labels> {
     let mut containers = object.as_kind::<DaemonSet>()?.spec.template.spec.containers.iter();
     let label = |server| (format!("longhorn.io/{server}"), format!("longhorn-{server}"));

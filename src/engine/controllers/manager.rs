@@ -63,7 +63,6 @@ pub struct ControllerManager {
 impl ControllerManager {
     /// Creates a manager that reaches the API servers through `balancer`. `identity` is its leader election
     /// ID (upstream: the host name and a random suffix).
-    #[must_use]
     pub fn new(config: Config, balancer: Slot, identity: Str) -> Self {
         let limits = (config.kube_api_qps, config.kube_api_burst);
         let client = ClientConfig::new(USER).limited_to(limits.0, limits.1);
@@ -150,18 +149,15 @@ impl ControllerManager {
     }
 
     /// Whether this manager holds the Lease.
-    #[must_use]
     pub const fn is_leader(&self) -> bool {
         self.elector.is_leader()
     }
 
     /// Whether the caches have synced and the controllers are running.
-    #[must_use]
     pub const fn works(&self) -> bool {
         self.running
     }
 
-    #[must_use]
     pub const fn caches(&self) -> &Caches {
         &self.caches
     }
@@ -177,12 +173,10 @@ impl ControllerManager {
     }
 
     /// When the named controller's next work is due, if known.
-    #[must_use]
     pub fn next_look(&self, name: &str, now: SimTime) -> Option<SimTime> {
         self.runners.iter().find(|runner| runner.name() == name)?.next_due(now)
     }
 
-    #[must_use]
     pub const fn config(&self) -> &Config {
         &self.config
     }

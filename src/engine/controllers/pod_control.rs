@@ -47,7 +47,6 @@ pub enum AdoptionProgress<R> {
 
 impl<R: Resource> AdoptionState<R> {
     /// Starts adopting and releasing objects for `owner`.
-    #[must_use]
     pub fn begin(
         claims: OwnershipClaims<R>,
         (kind, owner): (Kind, &ObjectMeta),
@@ -64,7 +63,6 @@ impl<R: Resource> AdoptionState<R> {
     }
 
     /// Continues with the responses to the previous step's calls.
-    #[must_use]
     pub fn answered(
         self,
         (kind, owner): (Kind, &ObjectMeta),
@@ -138,7 +136,6 @@ pub fn record_pod_deletions<'a>(
 }
 
 /// The key of an object's controller, if it is of kind `O` and is in the cache.
-#[must_use]
 pub fn owner_of<O: Cached>(view: &ControllerView<'_>, meta: &ObjectMeta) -> Option<ObjectKey> {
     let owner = meta.controller().filter(|owner| owner.kind == O::KIND)?;
     let key = ObjectKey { namespace: meta.namespace.clone(), name: owner.name.clone() };
@@ -148,7 +145,6 @@ pub fn owner_of<O: Cached>(view: &ControllerView<'_>, meta: &ObjectMeta) -> Opti
 
 /// The objects of kind `O` to sync after a pod change: its old and new controllers and, for an orphan, all
 /// that could adopt it.
-#[must_use]
 pub fn affected_owners<O: Cached>(
     view: &ControllerView<'_>,
     (old, new): (Option<&Arc<Pod>>, Option<&Arc<Pod>>),
@@ -175,7 +171,6 @@ pub fn affected_owners<O: Cached>(
 /// Whether a pod change can affect its controller.
 ///
 /// Upstream syncs after every change, but the syncs skipped here would do nothing.
-#[must_use]
 pub fn is_relevant_pod_change(old: Option<&Arc<Pod>>, new: Option<&Arc<Pod>>) -> bool {
     let (Some(old), Some(new)) = (old, new) else { return true };
     let ready = |pod: &Pod| {

@@ -11,7 +11,6 @@ use crate::kernel::SharedMap;
 pub use crate::aliases::controllers_pod_counts_by_owner::*;
 
 /// A pod's labels without the per-pod ones.
-#[must_use]
 pub fn shared_labels(labels: &Labels) -> Labels {
     crate::client::shared_labels(labels)
 }
@@ -66,7 +65,6 @@ impl PodSelector for LabelSelector {
 }
 
 /// Whether the selector refers to a per-pod label.
-#[must_use]
 pub fn uses_per_pod_labels(selector: &impl PodSelector) -> bool {
     PER_POD_LABELS.iter().any(|key| selector.names(key))
 }
@@ -100,7 +98,6 @@ fn counted_fields(pod: &Arc<Pod>) -> Option<CountedFields<'_>> {
 
 impl PodCounts {
     /// The active pods of a controller object.
-    #[must_use]
     pub fn of(&self, controller: Uid) -> &[PodGroupCounts] {
         self.groups.get(&controller).map_or(&[], Vec::as_slice)
     }

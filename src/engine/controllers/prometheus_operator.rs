@@ -30,7 +30,6 @@ pub use stateful_set::{key as set_of, stateful_set, unknown_fields};
 pub use crate::aliases::controllers_prometheus_operator::*;
 
 /// The operator container, if `object` is the operator's Deployment.
-#[must_use]
 pub fn operator_container(object: &Object) -> Option<&Container> {
     let deployment = object.as_kind::<Deployment>()?;
     let mut containers = deployment.spec.template.spec.containers.iter();

@@ -18,7 +18,6 @@ use super::informers::InformerEvent;
 pub const ROOT_CA: Str = arcstr::literal!("kube-root-ca.crt");
 
 /// The ConfigMap of a namespace.
-#[must_use]
 pub fn root_ca(namespace: &Str) -> ConfigMap {
     let metadata = ObjectMeta::named(namespace.clone(), ROOT_CA);
     let data = Labels::from_iter([("ca.crt", "-----BEGIN CERTIFICATE-----")]);

@@ -96,7 +96,6 @@ impl EvictionTimer {
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
     /// `processPodOnNode`.
-    #[must_use]
     pub fn decide(
         running: Option<EvictionTimer>,
         tolerated: TolerationTime,
@@ -126,7 +125,6 @@ pub enum TolerationTime {
 }
 
 /// How long a pod with `tolerations` may stay on a node with these NoExecute `taints`.
-#[must_use]
 pub fn toleration_time(taints: &[Taint], tolerations: &[Toleration]) -> TolerationTime {
     if taints.is_empty() {
         return TolerationTime::Forever;
@@ -145,7 +143,6 @@ pub fn toleration_time(taints: &[Taint], tolerations: &[Toleration]) -> Tolerati
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
 /// `getMinTolerationTime`.
-#[must_use]
 pub fn min_toleration_time(times: &[Option<i64>]) -> TolerationTime {
     if times.is_empty() {
         return TolerationTime::For(Span::ZERO);
@@ -156,7 +153,6 @@ pub fn min_toleration_time(times: &[Option<i64>]) -> TolerationTime {
     })
 }
 
-#[must_use]
 pub fn no_execute_taints(taints: &[Taint]) -> Vec<Taint> {
     taints.iter().filter(|taint| taint.effect == TaintEffect::NoExecute).cloned().collect()
 }
@@ -349,7 +345,6 @@ impl EvictionEvent {
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
     /// `emitPodDeletionEvent` `emitCancelPodDeletionEvent`.
-    #[must_use]
     pub fn about(self, pod: &ObjectKey) -> PendingEvent {
         let ObjectKey { namespace, name } = pod.clone();
         let about = ObjectReference { kind: Kind::Pod, namespace, name, uid: Uid::default() };

@@ -160,7 +160,6 @@ impl<C: Controller> Runner<C> {
     };
 
     /// Creates the runner at process start.
-    #[must_use]
     pub fn new(config: &Config) -> Self {
         let workers = usize::try_from(C::workers(config)).unwrap_or(1).clamp(1, MAX_WORKERS);
         Runner {

@@ -44,7 +44,6 @@ impl EtcdBug {
     }
 
     /// The name that `etcd.bug` and `--bug` take.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Raft(bug) => bug.name(),
@@ -59,7 +58,6 @@ impl EtcdBug {
     }
 
     /// Looks up a bug by name.
-    #[must_use]
     pub fn named(name: &str) -> Option<Self> {
         Self::all().find(|bug| bug.name() == name)
     }

@@ -141,13 +141,11 @@ impl EtcdConfig {
     /// The server-side request timeout, which allows for a slow disk and an election. 7 s by default.
     ///
     /// Source: etcd-io/etcd:server/config/config.go, `ReqTimeout`.
-    #[must_use]
     pub fn request_timeout(&self) -> Span {
         Span::secs(5) + self.election_timeout + self.election_timeout
     }
 
     /// The election timeout in ticks, at least 2.
-    #[must_use]
     pub fn election_ticks(&self) -> u32 {
         let ticks = self.election_timeout.as_nanos() / self.heartbeat_interval.as_nanos().max(1);
         u32::try_from(ticks).unwrap_or(u32::MAX).max(2)
@@ -160,7 +158,6 @@ impl EtcdConfig {
     }
 
     /// The settings of the member's Raft node.
-    #[must_use]
     pub fn raft(&self, id: NodeId) -> raft::Config {
         let fine = self.raft.election_timeout.map(|range| fine_ticks(range.shortest));
         raft::Config {

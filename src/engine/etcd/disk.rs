@@ -68,13 +68,11 @@ impl MemberDisk {
     }
 
     /// The write-ahead log as it is on the disk.
-    #[must_use]
     pub fn log(&self) -> &Storage<Arc<Command>, Image> {
         &self.log
     }
 
     /// The index of the last entry applied to the backend.
-    #[must_use]
     pub fn consistent_index(&self) -> Index {
         self.consistent_index
     }
@@ -85,7 +83,6 @@ impl MemberDisk {
     }
 
     /// The current fsync latency distribution.
-    #[must_use]
     pub fn fsync(&self) -> Dist {
         self.fsync
     }
@@ -100,13 +97,11 @@ impl MemberDisk {
     }
 
     /// Whether the data directory is gone.
-    #[must_use]
     pub fn is_lost(&self) -> bool {
         self.lost
     }
 
     /// Whether an fsync is in progress.
-    #[must_use]
     pub fn is_busy(&self) -> bool {
         self.flush.is_some()
     }

@@ -42,13 +42,11 @@ pub struct Lease {
 
 impl Lease {
     /// The granted TTL in seconds.
-    #[must_use]
     pub fn ttl(&self) -> i64 {
         self.ttl
     }
 
     /// The remaining TTL in whole seconds, at least 0. Followers return the full TTL.
-    #[must_use]
     pub fn remaining(&self, now: SimTime) -> i64 {
         self.expiry.map_or(self.ttl, |expiry| {
             i64::try_from(expiry.since(now).as_secs()).unwrap_or(i64::MAX)
@@ -56,7 +54,6 @@ impl Lease {
     }
 
     /// Whether the lease has expired. Its keys may not be deleted yet.
-    #[must_use]
     pub fn is_expired(&self, now: SimTime) -> bool {
         self.expiry.is_some_and(|expiry| expiry <= now)
     }
@@ -75,7 +72,6 @@ pub struct Lessor {
 
 impl Lessor {
     /// Creates an empty, non-primary lessor. `min_ttl` is in seconds.
-    #[must_use]
     pub fn new(min_ttl: i64) -> Self {
         Lessor {
             min_ttl,
@@ -86,33 +82,27 @@ impl Lessor {
     }
 
     /// Whether this member manages lease expiry.
-    #[must_use]
     pub fn is_primary(&self) -> bool {
         self.primary
     }
 
-    #[must_use]
     pub fn contains(&self, id: LeaseId) -> bool {
         self.leases.contains_key(&id)
     }
 
-    #[must_use]
     pub fn get(&self, id: LeaseId) -> Option<&Lease> {
         self.leases.get(&id)
     }
 
-    #[must_use]
     pub fn len(&self) -> usize {
         self.leases.len()
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.leases.is_empty()
     }
 
     /// All lease IDs, earliest expiry first.
-    #[must_use]
     pub fn by_expiry(&self) -> Vec<LeaseId> {
         let mut ids: Vec<_> = self.leases.iter().map(|(id, lease)| (lease.expiry, *id)).collect();
         ids.sort_unstable();
@@ -226,7 +216,6 @@ impl Lessor {
     }
 
     /// When [`take_expired`](Self::take_expired) next returns a lease.
-    #[must_use]
     pub fn next_expiry(&self) -> Option<SimTime> {
         self.expiry_queue.first().map(|(at, _)| *at)
     }

@@ -114,7 +114,6 @@ impl Member {
     /// Creates the member at `peers[index]`.
     ///
     /// Panics if `index` is out of range or the settings are inconsistent.
-    #[must_use]
     pub fn new(config: EtcdConfig, peers: Arc<[Slot]>, index: usize) -> Self {
         let initial_size = peers.len();
         Member::with_initial_cluster_size(config, peers, (index, initial_size))
@@ -123,7 +122,6 @@ impl Member {
     /// Creates a member of a cluster bootstrapped by the first `initial_size` hosts. The other hosts are for
     /// members that [join](Self::joining) later.
     #[doc(hidden)]
-    #[must_use]
     pub fn with_initial_cluster_size(
         config: EtcdConfig,
         peers: Arc<[Slot]>,
@@ -360,7 +358,6 @@ impl Member {
 
     /// The member's monotonic clock reading at simulation time `now`.
     #[doc(hidden)]
-    #[must_use]
     pub fn clock_at(&self, now: SimTime) -> SimTime {
         self.clock.monotonic_at(now)
     }
@@ -392,19 +389,16 @@ impl Member {
 }
 
 impl Member {
-    #[must_use]
     pub fn id(&self) -> NodeId {
         self.id
     }
 
-    #[must_use]
     pub fn node(&self) -> &Node<Arc<Command>, Image> {
         &self.node
     }
 
     /// The member's store. If key versions are shared, it is valid only while this member is handling an
     /// event.
-    #[must_use]
     pub fn store(&self) -> &MvccStore {
         &self.store
     }
@@ -419,7 +413,6 @@ impl Member {
         &mut self.store
     }
 
-    #[must_use]
     pub fn disk(&self) -> &MemberDisk {
         &self.disk
     }
@@ -429,20 +422,17 @@ impl Member {
         &mut self.disk
     }
 
-    #[must_use]
     pub fn config(&self) -> &EtcdConfig {
         &self.config
     }
 
     /// Whether the member has joined its cluster since starting and accepts clients.
     #[doc(hidden)]
-    #[must_use]
     pub fn is_serving(&self) -> bool {
         self.startup_queue.is_none()
     }
 
     /// The number of pending requests.
-    #[must_use]
     pub fn waiting(&self) -> usize {
         self.requests.pending_count() + self.reads.pending_count() + self.forwards.pending_count()
     }

@@ -34,7 +34,6 @@ pub struct MemberSet {
 
 impl MemberSet {
     /// The members of a new cluster.
-    #[must_use]
     pub fn new(members: Vec<Member>) -> Self {
         let may_diverge = members.iter().any(|member| member.config().bug.is_some());
         let share = members.len() > 1 && !may_diverge;
@@ -91,7 +90,6 @@ impl MemberSet {
     /// Simplified: trusts the most up-to-date peer, even if it is down. etcd asks the first peer that
     /// responds, and exits if none does.
     /// Source: etcd-io/etcd:server/etcdserver/cluster_util.go, `isMemberBootstrapped`.
-    #[must_use]
     pub fn await_member(&self, index: usize) -> bool {
         let unused = |(listed, member): (&MemberInfo, &Member)| {
             listed.id == member.id().0 && !listed.started && member.has_empty_log()
@@ -155,18 +153,15 @@ impl MemberSet {
         self.members.iter().map(|member| &**member)
     }
 
-    #[must_use]
     pub fn len(&self) -> usize {
         self.members.len()
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.members.is_empty()
     }
 
     /// The member at `index`. Its store contents are available only while it handles an event.
-    #[must_use]
     pub fn get(&self, index: usize) -> Option<&Member> {
         self.members.get(index).map(|member| &**member)
     }
@@ -177,7 +172,6 @@ impl MemberSet {
     }
 
     /// The key versions of the most up-to-date member.
-    #[must_use]
     pub fn newest(&self) -> &KeyVersions {
         let is_unshared = |index: &usize| !self.shares_versions(*index);
         let applied = |index: &usize| self.members[*index].store().applied();

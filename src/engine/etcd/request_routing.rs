@@ -32,7 +32,6 @@ pub enum RequestRoute {
 
 impl RequestRoute {
     /// Routes a request. `new_lease_id` supplies an ID for a lease grant without one.
-    #[must_use]
     pub fn of(request: EtcdRequest, new_lease_id: impl FnOnce() -> LeaseId) -> RequestRoute {
         match request {
             EtcdRequest::Range(range) if range.serializable => {

@@ -209,7 +209,6 @@ impl<A: Copy + Ord> WatchHub<A> {
     }
 
     /// Responds to a progress request.
-    #[must_use]
     pub fn progress(&self, store: &MvccStore, client: A) -> WatchResponses<A> {
         let response = WatchResponse {
             watch_id: PROGRESS_WATCH_ID,
@@ -291,12 +290,10 @@ impl<A: Copy + Ord> WatchHub<A> {
         out
     }
 
-    #[must_use]
     pub fn len(&self) -> usize {
         self.watchers.len() - self.free.len()
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

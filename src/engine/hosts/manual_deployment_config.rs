@@ -46,20 +46,17 @@ pub struct RestartScript {
 
 impl ManualDeployment {
     /// When the administrator wakes up, if asleep at offset `since`.
-    #[must_use]
     pub fn sleeps_until(&self, since: Span) -> Option<Span> {
         let night = self.asleep.iter().find(|(from, until)| *from <= since && since < *until);
         night.map(|(_, until)| *until)
     }
 
     /// Whether the machine needs an address table, because an internal service runs only elsewhere.
-    #[must_use]
     pub fn needs_table(&self, machine: &str) -> bool {
         self.containers.iter().any(|container| self.is_far(machine, &container.service))
     }
 
     /// Whether `service` is internal and does not run on `machine`.
-    #[must_use]
     pub fn is_far(&self, machine: &str, service: &str) -> bool {
         let is_local = |container: &ManualContainer| {
             container.machine == machine && container.service == service

@@ -50,7 +50,6 @@ pub type DockerHost = (Str, Slot, Slot);
 
 impl Hosts {
     /// Creates the administrator and empty machines.
-    #[must_use]
     pub fn new(plan: &Arc<ManualDeployment>, machines: &[DockerHost], admin: Slot) -> Self {
         let docker = |host: &DockerHost| Docker::new(plan, host, admin);
         Hosts {
@@ -84,13 +83,11 @@ impl Hosts {
     }
 
     /// The administrator's current activity, for observers.
-    #[must_use]
     pub fn watch(&self, now: SimTime) -> AdminActivity {
         self.admin.activity(now)
     }
 
     /// The address table of machine `number`, with each entry checked against the running containers.
-    #[must_use]
     pub fn table(&self, number: usize) -> Vec<AddressTableRow> {
         let line = |(service, address): (&Str, &Address)| AddressTableRow {
             service: service.clone(),

@@ -36,7 +36,6 @@ impl AdmissionRequests {
     /// sidecars before it, plus the overhead.
     ///
     /// Source: kubernetes/component-helpers:resource/helpers.go `PodRequests`.
-    #[must_use]
     pub fn of(spec: &PodSpec) -> Self {
         if spec.states_resources() {
             return AdmissionRequests {

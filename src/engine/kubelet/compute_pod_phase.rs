@@ -23,14 +23,12 @@ struct PhaseCounts {
 }
 
 /// Whether an init container is a sidecar, which keeps running alongside the regular containers.
-#[must_use]
 pub fn is_sidecar(container: &Container) -> bool {
     container.restart_policy == Some(RestartPolicy::Always)
 }
 
 /// Whether any regular container has started. If so, the pod has been initialized, and a restarting sidecar
 /// does not make it Pending.
-#[must_use]
 pub fn has_started(statuses: &PodStatus) -> bool {
     let ran = |status: &ContainerStatus| {
         status.state.running.is_some() || status.state.terminated.is_some()
@@ -42,7 +40,6 @@ pub fn has_started(statuses: &PodStatus) -> bool {
 ///
 /// `terminal` means that the kubelet has terminated the pod, so nothing restarts regardless of the restart
 /// policy. `initialized` is [`has_started`].
-#[must_use]
 pub fn pod_phase(
     spec: &PodSpec,
     statuses: &PodStatus,

@@ -134,19 +134,16 @@ impl Default for Config {
 
 impl Config {
     /// How often the Lease is renewed: `nodeLeaseRenewIntervalFraction`, a quarter.
-    #[must_use]
     pub fn lease_renew_interval(&self) -> Span {
         self.node_lease_duration / 4
     }
 
     /// The memory available to all pods together \[bytes\].
-    #[must_use]
     pub const fn memory_for_pods(&self, capacity: u64) -> u64 {
         capacity.saturating_sub(self.reserved_memory)
     }
 
     /// The available memory below which the kubelet checks for evictions \[bytes\].
-    #[must_use]
     pub fn memory_kept_free(&self) -> u64 {
         self.eviction_hard_memory.max(self.eviction_soft_memory)
     }
@@ -154,7 +151,6 @@ impl Config {
     /// The free disk space below which the kubelet checks for evictions \[bytes\].
     ///
     /// Simplified: a machine has one disk, for images and everything else.
-    #[must_use]
     pub fn disk_kept_free(&self, capacity: u64) -> u64 {
         let percent = u64::from(self.eviction_hard_nodefs.max(self.eviction_hard_imagefs));
         capacity / 100 * percent.min(100)
@@ -163,7 +159,6 @@ impl Config {
     /// The part of `capacity` that is allocatable to pods.
     ///
     /// Source: kubernetes.io/docs/tasks/administer-cluster/reserve-compute-resources.
-    #[must_use]
     pub fn allocatable(&self, capacity: &ResourceList) -> ResourceList {
         let mut allocatable = capacity.clone();
         let reserved = [
@@ -226,7 +221,6 @@ impl NodeFacts {
     ///
     /// `cpu_milli` \[thousandths\] and `memory` \[bytes\] are the machine's capacity; `config` gives the pod
     /// limit.
-    #[must_use]
     pub fn new(name: Str, (cpu_milli, memory): (i64, i64), runtime: Slot, config: &Config) -> Self {
         let labels = Labels::default()
             .with(well_known_constants::LABEL_HOSTNAME, name.clone())
@@ -302,7 +296,6 @@ impl NodeFacts {
     }
 
     /// The first three octets of the pod addresses, with the dot: `10.244.3.`
-    #[must_use]
     pub fn pod_prefix(&self) -> Str {
         self.pod_cidr.strip_suffix("0/24").map(Str::from).unwrap_or_default()
     }

@@ -57,7 +57,6 @@ pub struct PodStatusContext {
 ///
 /// A container that was running but has vanished from the runtime is reported as waiting, with an unknown
 /// last termination. Its restart count increases unless the pod is being deleted.
-#[must_use]
 pub fn container_status(
     container: &Container,
     previous: Option<&ContainerStatus>,

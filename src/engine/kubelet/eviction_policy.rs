@@ -190,7 +190,6 @@ pub struct EvictionCandidate {
 
 impl EvictionCandidate {
     /// Builds a candidate from a pod's priority, requests and usage.
-    #[must_use]
     pub fn of(
         resource: EvictionResource,
         (pod, priority): (Uid, i32),

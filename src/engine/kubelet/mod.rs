@@ -131,7 +131,6 @@ pub struct Kubelet {
 
 impl Kubelet {
     /// The kubelet of the node that `facts` describe; it reaches the API through `balancer`.
-    #[must_use]
     pub fn new(config: Arc<Config>, facts: Arc<NodeFacts>, balancer: Slot) -> Self {
         let field = Some(FieldSelector::NodeName(facts.name.clone()));
         let informer = Informer::new(PODS).within(Scope { field, ..Scope::default() });
@@ -200,7 +199,6 @@ impl Kubelet {
     }
 
     /// Whether its machine is a node.
-    #[must_use]
     pub fn registers(&self) -> bool {
         self.worker_cx.facts.registers
     }
@@ -217,19 +215,16 @@ impl Kubelet {
     }
 
     /// The Node object that this kubelet would register.
-    #[must_use]
     pub fn fresh_node(&self) -> Node {
         self.worker_cx.initial_node(Time::default())
     }
 
     /// The properties of the node.
-    #[must_use]
     pub fn facts(&self) -> &NodeFacts {
         &self.worker_cx.facts
     }
 
     /// The name of its node.
-    #[must_use]
     pub fn node(&self) -> &crate::api::Str {
         &self.worker_cx.facts.name
     }

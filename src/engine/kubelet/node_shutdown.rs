@@ -59,14 +59,12 @@ impl Shutdown {
 
 impl Kubelet {
     /// Whether the kubelet no longer delays the shutdown.
-    #[must_use]
     pub fn lets_go(&self) -> bool {
         self.worker_cx.config.shutdown_grace_period.is_zero()
             || self.worker_cx.shutdown.stage == Some(ShutdownPhase::Done)
     }
 
     /// The maximum time that the kubelet delays a shutdown.
-    #[must_use]
     pub fn shutdown_grace_period(&self) -> Span {
         self.worker_cx.config.shutdown_grace_period
     }

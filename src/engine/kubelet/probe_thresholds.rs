@@ -19,13 +19,11 @@ pub struct Thresholds {
 
 impl Thresholds {
     /// The result before any threshold is reached: live, but neither ready nor started.
-    #[must_use]
     pub const fn initial(kind: ProbeKind) -> bool {
         matches!(kind, ProbeKind::Liveness)
     }
 
     /// The current probe result.
-    #[must_use]
     pub fn result(&self, kind: ProbeKind) -> bool {
         self.result.unwrap_or(Self::initial(kind))
     }

@@ -24,7 +24,6 @@ pub enum LastRun {
 ///
 /// Nothing starts in a pod that is being deleted. A container in an unknown state, or created but never
 /// started, is always replaced.
-#[must_use]
 pub const fn should_restart(newest: LastRun, policy: RestartPolicy, deleting: bool) -> bool {
     match newest {
         _ if deleting => false,
@@ -66,7 +65,6 @@ pub(super) fn matching_rule_action<'s>(
 /// policy, then the pod's.
 ///
 /// Source: kubernetes/kubernetes:pkg/api/v1/pod/util.go `ContainerShouldRestart`.
-#[must_use]
 pub(super) fn effective_restart_policy(
     spec: &PodSpec,
     container: &Container,
@@ -77,7 +75,6 @@ pub(super) fn effective_restart_policy(
     if is_met { RestartPolicy::Always } else { policy }
 }
 
-#[must_use]
 pub(super) fn restarts_after_exit(spec: &PodSpec, container: &Container, code: i32) -> bool {
     match effective_restart_policy(spec, container, Some(code)) {
         RestartPolicy::Always => true,

@@ -314,7 +314,6 @@ impl WorkerContext {
 }
 
 /// The container ID shown in the pod status, for a container on `node`.
-#[must_use]
 pub fn container_name(node: &str, container: ContainerId) -> Str {
     let node = fnv::hash_64(node);
     Str::from(format!("containerd://{node:016x}{:016x}", container.0))

@@ -55,7 +55,6 @@ struct NodeSamples {
 
 impl MetricsServer {
     /// Creates a metrics server that scrapes `kubelets`.
-    #[must_use]
     pub fn new(config: Config, kubelets: Vec<Slot>) -> Self {
         MetricsServer {
             config,
@@ -127,14 +126,12 @@ impl MetricsServer {
 
     /// When a node's kubelet last answered, while its samples are still served.
     #[doc(hidden)]
-    #[must_use]
     pub fn scraped_at(&self, node: &str, now: SimTime) -> Option<SimTime> {
         let window = self.windows.get(&Str::from(node))?;
         is_fresh(&self.config, window, now).then_some(window.at)
     }
 
     /// The latest known usage of `pods` at `now`.
-    #[must_use]
     pub fn usage(&self, now: SimTime, id: u64, pods: &[PodLocation]) -> MetricsResponse {
         let mut samples = Vec::with_capacity(pods.len());
         for location in pods {

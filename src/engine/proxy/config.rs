@@ -43,7 +43,6 @@ pub enum NetworkPlugin {
 
 impl NetworkPlugin {
     /// Whether network policies have an effect.
-    #[must_use]
     pub const fn enforces(self) -> bool {
         matches!(self, NetworkPlugin::Calico)
     }

@@ -88,7 +88,6 @@ pub struct Proxy {
 
 impl Proxy {
     /// The proxy of `node`, whose rules go to `machine`; it reaches the API through `balancer`.
-    #[must_use]
     pub fn new(config: Arc<Config>, node: Str, (machine, balancer): (Slot, Slot)) -> Self {
         let client = ClientConfig::of_account(ACCOUNT).limited_to(config.api_qps, config.api_burst);
         Proxy {

@@ -26,7 +26,6 @@ impl Runtime {
     }
 
     /// Whether a process accepts connections at `target`.
-    #[must_use]
     pub fn listens_at(&self, now: SimTime, target: &TargetEndpoint) -> bool {
         self.program_at(target).is_some_and(|(_, _, process)| process.is_listening(now))
     }

@@ -145,7 +145,6 @@ impl Default for AppModels {
 
 impl ImageModel {
     /// The size of `image` in bytes, as configured or derived from its name.
-    #[must_use]
     pub fn size(&self, image: &str) -> u64 {
         let configured = lookup_by_image(&self.by_name, image).and_then(|spec| spec.size);
         configured.unwrap_or_else(|| {
@@ -155,7 +154,6 @@ impl ImageModel {
     }
 
     /// The time to fetch `image` and unpack it.
-    #[must_use]
     pub fn pull_time(&self, image: &str) -> Span {
         let configured = lookup_by_image(&self.by_name, image).and_then(|spec| spec.pull);
         configured.unwrap_or_else(|| {

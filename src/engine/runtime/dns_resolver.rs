@@ -73,13 +73,11 @@ impl Runtime {
     }
 
     /// Whether all DNS queries are sent as messages (`dns-queries`).
-    #[must_use]
     pub fn always_asks(&self) -> bool {
         self.config.dns_queries
     }
 
     /// Whether a DNS pod on this machine would respond without delay.
-    #[must_use]
     pub fn answers_at_once(&self, now: SimTime, server: &TargetEndpoint) -> bool {
         self.name_server(now, server).is_some_and(|(slow, hangs, rules)| {
             slow.is_zero() && !hangs && std::ptr::eq(rules, &*self.rules)

@@ -41,7 +41,6 @@ pub(super) fn strip_tag(image: &str) -> &str {
 /// Whether a fault's `pattern` matches `image`. A name without a tag matches all tags, and a trailing `*`
 /// matches by prefix. An untagged image has the tag `latest`.
 #[doc(hidden)]
-#[must_use]
 pub fn matches_image(pattern: &str, image: &str) -> bool {
     if let Some(start) = pattern.strip_suffix('*') {
         return image.starts_with(start);

@@ -22,7 +22,6 @@ const LABELS: [&str; 2] = ["k8s-app", "component"];
 const NAME: &str = "kube-proxy";
 
 /// Whether a pod is a node's kube-proxy.
-#[must_use]
 pub fn is_kube_proxy(pod: &Pod) -> bool {
     let labels = &pod.metadata.labels;
     pod.metadata.namespace == NS_KUBE_SYSTEM

@@ -154,7 +154,6 @@ pub struct Runtime {
 
 impl Runtime {
     /// A machine that is switched on with an empty disk.
-    #[must_use]
     pub fn new(config: Arc<Config>, machine: MachineSpec) -> Self {
         Runtime {
             config,
@@ -240,25 +239,21 @@ impl Runtime {
 
     /// Whether containerd is running. While it is down, containers keep running but cannot be started or
     /// stopped.
-    #[must_use]
     pub fn daemon_up(&self) -> bool {
         self.daemon_up
     }
 
     /// The number of running containers.
-    #[must_use]
     pub fn running(&self) -> usize {
         self.containers.values().filter(|process| process.is_running()).count()
     }
 
     /// The rules of a Service in the machine's kernel.
-    #[must_use]
     pub fn rules(&self, service: &ObjectKey) -> Option<&ServiceRules> {
         self.rules.get(service)
     }
 
     /// How long records of the cluster's DNS may be kept.
-    #[must_use]
     pub fn dns_ttl(&self) -> crate::kernel::Span {
         self.config.dns_ttl
     }

@@ -35,7 +35,6 @@ pub struct ContainerRun<'r> {
 
 impl ContainerRun<'_> {
     /// Whether its command found a Service when the container had this age.
-    #[must_use]
     pub fn service_was_reachable(&self, need: &ServiceDependency, age: Span) -> Option<bool> {
         if self.awaited.iter().any(|(other, appeared)| other == need && age < *appeared) {
             return Some(false);
@@ -63,7 +62,6 @@ pub enum ConnectionOutcome {
 impl Runtime {
     /// The runs of a pod's containers that the machine still has, oldest first.
     #[doc(hidden)]
-    #[must_use]
     pub fn runs_of(&self, pod: &Pod) -> Vec<ContainerRun<'_>> {
         // A mirror pod has another UID than its static pod.
         let is_mirror = pod.metadata.annotations.get("kubernetes.io/config.mirror").is_some();
@@ -93,7 +91,6 @@ impl Runtime {
 
     /// The packet rules in the machine's kernel.
     #[doc(hidden)]
-    #[must_use]
     pub fn packet_rules(&self) -> &ProxyRules {
         &self.rules
     }
@@ -101,7 +98,6 @@ impl Runtime {
     /// The endpoints, with their nodes, that a pod here can be sent to at a port of a Service. None
     /// when its packets are dropped, because a traffic policy `Local` excludes every endpoint.
     #[doc(hidden)]
-    #[must_use]
     pub fn reachable_endpoints(
         &self,
         rules: &ServiceRules,
@@ -118,7 +114,6 @@ impl Runtime {
     /// The DNS pods in the rules, with their nodes. `None` in a cluster without DNS pods, where names are
     /// resolved from the node's rules.
     #[doc(hidden)]
-    #[must_use]
     pub fn dns_pods(&self) -> Option<Vec<(TargetEndpoint, Str)>> {
         let endpoints =
             self.rules.get(&dns_service()).and_then(|rules| self.reachable_endpoints(rules, 0));
@@ -127,7 +122,6 @@ impl Runtime {
 
     /// The Services that a DNS pod on this machine knows; none when it does not answer.
     #[doc(hidden)]
-    #[must_use]
     pub fn dns_view(&self, now: SimTime, server: &TargetEndpoint) -> Option<&ProxyRules> {
         let (_, hangs, rules) = self.name_server(now, server)?;
         (!hangs).then_some(rules)
@@ -135,7 +129,6 @@ impl Runtime {
 
     /// The outcome that a connection to a pod on this machine would have.
     #[doc(hidden)]
-    #[must_use]
     pub fn arrival(
         &self,
         now: SimTime,

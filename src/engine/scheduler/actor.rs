@@ -126,7 +126,6 @@ fn timer_message(timer: crate::wire::api::ClientTimer) -> Msg {
 impl Scheduler {
     /// Creates a scheduler that reaches the API servers through `balancer` and uses `identity` (its host) for
     /// leader election.
-    #[must_use]
     pub fn new(config: Config, balancer: Slot, identity: impl Into<Str>) -> Self {
         let events = EventsConfig::new(NAME, Str::new()).limited_to(
             config.kube_api_qps,
@@ -261,19 +260,16 @@ impl Scheduler {
     }
 
     /// Always true without leader election.
-    #[must_use]
     pub const fn is_leader(&self) -> bool {
         !self.config.elects_leader() || self.elector.is_leader()
     }
 
     /// The scheduling queue.
-    #[must_use]
     pub const fn queue(&self) -> &SchedulingQueue {
         &self.queue
     }
 
     /// The scheduler's snapshot of the cluster.
-    #[must_use]
     pub const fn snapshot(&self) -> &Snapshot {
         &self.snapshot
     }

@@ -44,7 +44,6 @@ impl ClusterEvent {
     /// The event for a node update, or `None` if no field that plugins use changed.
     ///
     /// Heart-beats change nothing here: status conditions reach the scheduler as taints.
-    #[must_use]
     pub fn of_node_update(old: &Arc<Node>, new: &Arc<Node>) -> Option<ClusterEvent> {
         let same = old.metadata.labels == new.metadata.labels
             && old.spec.unschedulable == new.spec.unschedulable
@@ -57,7 +56,6 @@ impl ClusterEvent {
 }
 
 /// The labels of a node, as events carry it.
-#[must_use]
 pub fn labels_of(node: &Node) -> &Labels {
     &node.metadata.labels
 }
@@ -69,7 +67,6 @@ pub fn blocking_taints(node: &Node) -> impl Iterator<Item = &Taint> {
 
 impl ClusterEvent {
     /// The plugins that may have a queueing hint for this kind of event.
-    #[must_use]
     pub fn concerns(&self) -> PluginSet {
         let plugins: &[PluginId] = match self {
             ClusterEvent::Node { .. } => &[

@@ -102,7 +102,6 @@ impl Snapshot {
     }
 
     /// Whether a node has ever had a taint with the effect `PreferNoSchedule`; in most clusters none has.
-    #[must_use]
     pub const fn has_seen_mild_taints(&self) -> bool {
         self.has_seen_soft_taints
     }
@@ -165,13 +164,11 @@ impl Snapshot {
     }
 
     /// Whether any assigned pod has required anti-affinity.
-    #[must_use]
     pub(super) fn has_required_anti_affinity(&self) -> bool {
         !self.with_anti_affinity.is_empty()
     }
 
     /// Whether the pod is assumed but not yet bound.
-    #[must_use]
     pub fn is_assumed(&self, uid: Uid) -> bool {
         self.pods.get(&uid).is_some_and(|placed| placed.assumed)
     }
@@ -313,32 +310,27 @@ impl Snapshot {
     }
 
     /// The order, as of the last [`Snapshot::order`].
-    #[must_use]
     pub fn listed(&self) -> &[NodeId] {
         self.order.list()
     }
 
     #[inline]
-    #[must_use]
     pub fn node(&self, id: NodeId) -> &NodeInfo {
         &self.nodes[id.index()]
     }
 
     /// The node's generation, which changes with its capacity or its pods. Never 0.
     #[inline]
-    #[must_use]
     pub fn changes_of(&self, id: NodeId) -> u32 {
         self.generations[id.index()]
     }
 
     /// The highest node index plus one.
-    #[must_use]
     pub fn places(&self) -> usize {
         self.nodes.len()
     }
 
     /// A present node, by name.
-    #[must_use]
     pub fn find(&self, name: &str) -> Option<&NodeInfo> {
         let id = self.by_name.get(name)?;
         Some(self.node(*id)).filter(|info| info.node.is_some())
@@ -350,32 +342,27 @@ impl Snapshot {
     }
 
     /// A pod that is on a node.
-    #[must_use]
     pub fn pod(&self, uid: Uid) -> Option<&Arc<PodInfo>> {
         self.pods.get(&uid).map(|placed| &placed.info)
     }
 
     /// The assigned pods with required anti-affinity.
-    #[must_use]
     pub fn keeping_away(&self) -> Vec<Uid> {
         self.with_anti_affinity.iter().copied().collect()
     }
 
     /// The assigned pods with affinity terms that affect scoring.
-    #[must_use]
     pub fn with_likings(&self) -> Vec<Uid> {
         self.with_scored_affinity.iter().copied().collect()
     }
 
     /// The node that the pod is on, if it is present.
-    #[must_use]
     pub fn present_node_of(&self, uid: Uid) -> Option<NodeId> {
         let node = self.pods.get(&uid)?.node;
         self.node(node).node.is_some().then_some(node)
     }
 
     /// The value of a topology key on the node that the pod is on.
-    #[must_use]
     pub fn value_of(&self, uid: Uid, key: KeyId) -> Option<ValueId> {
         let value = self.node(self.present_node_of(uid)?).value(key);
         (value != ValueId::MISSING).then_some(value)
@@ -390,43 +377,36 @@ impl Snapshot {
     }
 
     /// The labels of a namespace.
-    #[must_use]
     pub fn namespace_labels(&self, name: &str) -> Option<&Labels> {
         self.namespaces.get(name)
     }
 
     /// The name of the node that the pod is on.
-    #[must_use]
     pub fn node_of(&self, uid: Uid) -> Option<&Str> {
         self.pods.get(&uid).map(|placed| &self.node(placed.node).name)
     }
 
     /// Whether any assigned pod has a lower priority.
-    #[must_use]
     pub fn has_pods_below(&self, priority: i32) -> bool {
         self.priorities.first_key_value().is_some_and(|(lowest, _)| *lowest < priority)
     }
 
     /// How many pods are on nodes.
-    #[must_use]
     pub const fn pod_count(&self) -> usize {
         self.pod_count
     }
 
     /// Images on nodes.
-    #[must_use]
     pub const fn images(&self) -> &ImageIndex {
         &self.images
     }
 
     /// Topology keys and values.
-    #[must_use]
     pub const fn topology(&self) -> &TopologyIndex {
         &self.topology
     }
 
     /// Counts of pods by selector.
-    #[must_use]
     pub const fn spread(&self) -> &SpreadIndex {
         &self.spread
     }

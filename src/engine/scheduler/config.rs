@@ -119,7 +119,6 @@ impl Default for CycleCost {
 
 impl CycleCost {
     /// The duration of a cycle that does `work`.
-    #[must_use]
     pub fn of(&self, work: CycleWork) -> Span {
         let times = |span: Span, count: usize| span.saturating_mul(count as u64);
         self.base
@@ -131,7 +130,6 @@ impl CycleCost {
 
 impl Config {
     /// The API client configuration.
-    #[must_use]
     pub fn client(&self) -> ClientConfig {
         ClientConfig::new(USER).limited_to(self.kube_api_qps, self.kube_api_burst)
     }
@@ -142,7 +140,6 @@ impl Config {
     }
 
     /// The leader election configuration for the candidate `identity`.
-    #[must_use]
     pub fn leader(&self, identity: Str) -> LeaderConfig {
         LeaderConfig {
             lease: ObjectKey { namespace: well_known_constants::NS_KUBE_SYSTEM, name: LEASE },
@@ -154,7 +151,6 @@ impl Config {
     }
 
     /// The scheduling queue configuration.
-    #[must_use]
     pub const fn queue(&self) -> QueueConfig {
         QueueConfig {
             initial_backoff: Span::secs(self.pod_initial_backoff_seconds),
@@ -165,7 +161,6 @@ impl Config {
     }
 
     /// The default plugin profile.
-    #[must_use]
     pub fn profile(&self) -> Profile {
         let strategy = self.scoring_strategy.clone();
         Profile {

@@ -46,7 +46,6 @@ pub struct InsufficientResources {
 
 impl InsufficientResources {
     /// Whether all resources are sufficient.
-    #[must_use]
     pub const fn is_none(&self) -> bool {
         !(self.pods || self.cpu || self.memory || self.ephemeral_storage) && self.scalar.is_none()
     }
@@ -54,7 +53,6 @@ impl InsufficientResources {
 
 impl FilterReason {
     /// Upstream's messages for this reason.
-    #[must_use]
     pub fn texts(&self) -> Vec<String> {
         match self {
             FilterReason::Plain(text) => vec![(*text).to_owned()],
@@ -98,19 +96,16 @@ pub struct FilterRejection {
 
 impl FilterRejection {
     /// A rejection that preemption could resolve.
-    #[must_use]
     pub const fn unschedulable(plugin: PluginId, reason: FilterReason) -> Self {
         FilterRejection { plugin, resolvable: true, reason }
     }
 
     /// A rejection that preemption cannot resolve.
-    #[must_use]
     pub const fn unresolvable(plugin: PluginId, reason: FilterReason) -> Self {
         FilterRejection { plugin, resolvable: false, reason }
     }
 
     /// The status code, as upstream names it.
-    #[must_use]
     pub const fn code(&self) -> &'static str {
         if self.resolvable { "Unschedulable" } else { "UnschedulableAndUnresolvable" }
     }

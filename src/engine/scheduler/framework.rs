@@ -254,7 +254,6 @@ macro_rules! filters {
             }
 
             /// Whether one of the plugins that refused the pod thinks that `event` may help.
-            #[must_use]
             pub fn hint(&self, refused_by: PluginSet, pod: &PodInfo, event: &ClusterEvent) -> bool {
                 refused_by.iter().any(|plugin| match plugin {
                     $(PluginId::$plugin => self.$field.hint(pod, event),)*
@@ -309,7 +308,6 @@ impl FilterStates {
     }
 
     /// Whether a plugin has counted pods over all nodes.
-    #[must_use]
     pub const fn counts_nodes(&self) -> bool {
         self.pod_topology_spread.is_some() || self.inter_pod_affinity.is_some()
     }
@@ -340,7 +338,6 @@ impl ScoreTable {
     }
 
     /// The scores of the plugins that were not skipped.
-    #[must_use]
     pub fn columns(&self) -> &[PluginScores] {
         &self.columns[..self.used]
     }
@@ -434,7 +431,6 @@ fn intersect_nodes(
 /// The rejection reason for nodes that PreFilter excluded.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `findNodesThatFitPod`.
-#[must_use]
 pub fn prefilter_exclusion_reason(plugins: PluginSet) -> FilterReason {
     let names: Vec<&str> = plugins.iter().map(PluginId::name).collect();
     FilterReason::Text(format!("node(s) didn't satisfy plugin(s) [{}]", names.join(" ")).into())

@@ -26,7 +26,6 @@ pub struct ImageIndex {
 
 impl ImageIndex {
     /// The image called `name` (with its tag).
-    #[must_use]
     pub fn get(&self, name: &str) -> Option<&ImageState> {
         self.by_name.get(name)
     }
@@ -65,7 +64,6 @@ impl ImageIndex {
 impl ImageState {
     /// Whether the node has it.
     #[inline]
-    #[must_use]
     pub fn is_on(&self, node: NodeId) -> bool {
         let word = self.bits.get(node.index() / 64).copied().unwrap_or(0);
         word >> (node.index() % 64) & 1 == 1

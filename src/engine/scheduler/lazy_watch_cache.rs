@@ -57,12 +57,10 @@ impl LazyWatchCache {
     }
 
     /// Whether the initial lists of these kinds have arrived.
-    #[must_use]
     pub fn has_listed(&self, kinds: &[Kind]) -> bool {
         kinds.iter().all(|kind| self.listed.contains(kind))
     }
 
-    #[must_use]
     pub fn get(&self, kind: Kind, key: &ObjectKey) -> Option<&Object> {
         self.objects.get(&(kind, key.clone()))
     }

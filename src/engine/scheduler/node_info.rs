@@ -18,7 +18,6 @@ pub struct NodeId(pub u32);
 
 impl NodeId {
     /// As an index into tables by node.
-    #[must_use]
     pub const fn index(self) -> usize {
         self.0 as usize
     }
@@ -41,7 +40,6 @@ impl HostPort {
     /// Whether the two ports cannot be used on the same node.
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/types.go `HostPortInfo.CheckConflict`.
-    #[must_use]
     pub fn conflicts(&self, other: &HostPort) -> bool {
         let everywhere = self.address == ALL_ADDRESSES || other.address == ALL_ADDRESSES;
         (&self.protocol, self.port) == (&other.protocol, other.port)
@@ -60,14 +58,12 @@ pub struct PodInfo {
 
 impl PodInfo {
     /// Computes the pod's requests and host ports.
-    #[must_use]
     pub fn of(pod: Arc<Pod>) -> Self {
         let requests = PodRequests::of(&pod.counted_spec());
         PodInfo { requests, ports: host_ports(&pod.spec), pod }
     }
 
     /// Whether a newer version has the same placement and resource usage.
-    #[must_use]
     pub fn differs_only_in_status(&self, newer: &Pod) -> bool {
         let (old, new) = (&self.pod.metadata, &newer.metadata);
         std::ptr::eq::<PodSpec>(&*self.pod.spec, &*newer.spec)
@@ -167,7 +163,6 @@ impl TopologyValues {
 
 impl NodeInfo {
     /// A placeholder for a node known only by name.
-    #[must_use]
     pub fn named(id: NodeId, name: Str) -> Self {
         NodeInfo {
             id,
@@ -200,25 +195,21 @@ impl NodeInfo {
         self.node = Some(node);
     }
 
-    #[must_use]
     pub fn labels(&self) -> Option<&Labels> {
         self.node.as_ref().map(|node| &node.metadata.labels)
     }
 
-    #[must_use]
     pub fn taints(&self) -> &[Taint] {
         self.node.as_ref().map_or(&[], |node| &node.spec.taints)
     }
 
     /// How many pods are on it.
-    #[must_use]
     pub fn pod_count(&self) -> i64 {
         i64::try_from(self.pods.len()).unwrap_or(i64::MAX)
     }
 
     /// Its value of a topology key; [`ValueId::MISSING`] without that label.
     #[inline]
-    #[must_use]
     pub fn value(&self, key: KeyId) -> ValueId {
         let index = key.index();
         match self.topology.inline.get(index) {
@@ -228,7 +219,6 @@ impl NodeInfo {
     }
 
     /// Its values of all registered topology keys.
-    #[must_use]
     pub fn values(&self) -> &[ValueId] {
         &self.topology.all
     }
@@ -238,7 +228,6 @@ impl NodeInfo {
     }
 
     /// Whether none of `ports` is taken.
-    #[must_use]
     pub fn has_free(&self, ports: &[HostPort]) -> bool {
         !ports.iter().any(|port| self.ports.iter().any(|taken| taken.conflicts(port)))
     }

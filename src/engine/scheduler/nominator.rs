@@ -31,7 +31,6 @@ impl Nominator {
     }
 
     /// The pod's nominated node.
-    #[must_use]
     pub fn node_of(&self, pod: &PodInfo) -> Option<NodeId> {
         self.0.get(&pod.pod.metadata.uid).map(|(_, node)| *node)
     }
@@ -40,7 +39,6 @@ impl Nominator {
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/preemption/executor.go
     /// `getLowerPriorityNominatedPods`.
-    #[must_use]
     pub fn below(&self, priority: i32, node: NodeId) -> Vec<Arc<PodInfo>> {
         let on_node = self.0.values().filter(|(_, id)| *id == node).map(|(pod, _)| pod);
         on_node.filter(|pod| pod.pod.spec.priority < priority).cloned().collect()

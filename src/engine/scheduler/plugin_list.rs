@@ -144,13 +144,11 @@ const fn entry(
 
 impl PluginId {
     /// The plugin's line in [`PLUGINS`].
-    #[must_use]
     pub const fn entry(self) -> &'static PluginEntry {
         &PLUGINS[self as usize]
     }
 
     /// The plugin's name.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         self.entry().name
     }
@@ -167,24 +165,20 @@ impl PluginSet {
         self.0 |= 1 << plugin as u32;
     }
 
-    #[must_use]
     pub const fn contains(self, plugin: PluginId) -> bool {
         self.0 & 1 << plugin as u32 != 0
     }
 
-    #[must_use]
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
 
     /// Whether every member is one of `others`.
-    #[must_use]
     pub fn is_within(self, others: &[PluginId]) -> bool {
         others.iter().fold(self.0, |left, other| left & !(1 << *other as u32)) == 0
     }
 
     /// Whether the two have a member in common.
-    #[must_use]
     pub const fn meets(self, other: PluginSet) -> bool {
         self.0 & other.0 != 0
     }

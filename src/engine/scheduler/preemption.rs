@@ -36,7 +36,6 @@ pub struct Candidate {
 }
 
 /// The number of candidates after which the search stops.
-#[must_use]
 pub fn candidates_to_find(nodes: usize, percentage: usize, absolute: usize) -> usize {
     (nodes * percentage / 100).max(absolute).min(nodes)
 }
@@ -173,7 +172,6 @@ pub(super) fn fits(
 /// The more important pod comes first: by priority, then by age.
 ///
 /// Source: pkg/scheduler/util/utils.go, `MoreImportantPod`.
-#[must_use]
 pub fn by_importance(first: &Pod, other: &Pod) -> Ordering {
     let key = |pod: &Pod| (Reverse(pod.spec.priority), start_time_key(pod), pod.metadata.uid);
     key(first).cmp(&key(other))
@@ -213,7 +211,6 @@ fn split_by_pdb_violation(
 /// Picks by fewest PDB violations, then lowest victim priority, then fewest victims, then latest start time.
 ///
 /// Source: preemption.go, `pickOneNodeForPreemption`.
-#[must_use]
 pub fn best(candidates: Vec<Candidate>) -> Option<Candidate> {
     let cost = |candidate: &Candidate| {
         let victims = &candidate.victims;

@@ -63,7 +63,6 @@ impl Default for QueueConfig {
 }
 
 /// How long a pod waits after its `attempts`-th failure: doubling from `initial`, at most `max`.
-#[must_use]
 pub fn backoff_duration(initial: Span, max: Span, attempts: u32) -> Span {
     let Some(doublings) = attempts.checked_sub(1) else { return Span::default() };
     let bound = max.as_nanos().checked_shr(doublings).unwrap_or(0);
@@ -125,7 +124,6 @@ pub struct QueueSizes {
 
 impl SchedulingQueue {
     /// An empty queue.
-    #[must_use]
     pub fn new(config: QueueConfig) -> Self {
         SchedulingQueue {
             config,
@@ -142,7 +140,6 @@ impl SchedulingQueue {
     }
 
     /// The number of pods in each sub-queue.
-    #[must_use]
     pub fn sizes(&self) -> QueueSizes {
         QueueSizes {
             active: self.active.len(),
@@ -153,7 +150,6 @@ impl SchedulingQueue {
     }
 
     /// Whether the pod is anywhere in here.
-    #[must_use]
     pub fn contains(&self, uid: Uid) -> bool {
         self.pods.contains(&uid)
     }
@@ -217,7 +213,6 @@ impl SchedulingQueue {
     }
 
     /// Whether [`SchedulingQueue::pop`] would find a pod.
-    #[must_use]
     pub fn is_ready(&self) -> bool {
         !self.active.is_empty() || (self.config.pop_from_backoff && !self.backoff.is_empty())
     }
@@ -307,7 +302,6 @@ impl SchedulingQueue {
     /// When [`SchedulingQueue::flush`] next has work, if ever.
     ///
     /// Upstream flushes every second and every 30 s; empty flushes are skipped here.
-    #[must_use]
     pub fn next_flush(&self, now: SimTime) -> Option<SimTime> {
         let ends = [&self.backoff, &self.error_backoff];
         let ends = ends.iter().filter_map(|keys| keys.first().map(|(end, _)| *end));

@@ -30,7 +30,6 @@ pub struct Resources {
 
 impl Resources {
     /// The amounts in a list; names that the scheduler does not count are left out.
-    #[must_use]
     pub fn of(list: &ResourceList) -> Self {
         let mut amounts = Resources::default();
         for (name, quantity) in list {
@@ -61,13 +60,11 @@ impl Resources {
     }
 
     /// The amount of a scalar resource; none when it is not there.
-    #[must_use]
     pub fn scalar(&self, name: &str) -> Option<i64> {
         self.scalar.iter().find(|(other, _)| other == name).map(|(_, amount)| *amount)
     }
 
     /// The amount of any resource, by name.
-    #[must_use]
     pub fn amount(&self, name: &str) -> i64 {
         match name {
             "cpu" => self.milli_cpu,
@@ -129,7 +126,6 @@ impl PodRequests {
     ///
     /// [`Pod::counted_spec`]: crate::api::Pod::counted_spec
     /// Source: k8s.io/component-helpers/resource `PodRequests`.
-    #[must_use]
     pub fn of(spec: &PodSpec) -> Self {
         let counted = |list: &ResourceList| {
             let mut amounts = Resources::default();
@@ -161,7 +157,6 @@ impl PodRequests {
     }
 
     /// Whether the CPU or memory request is lower than in `before`.
-    #[must_use]
     pub fn takes_less_than(&self, before: &PodRequests) -> bool {
         let (now, before) = (&self.requested, &before.requested);
         now.milli_cpu < before.milli_cpu || now.memory < before.memory
@@ -197,7 +192,6 @@ fn total_requests(spec: &PodSpec, read: impl Fn(&ResourceList) -> Resources) -> 
 /// Whether the scheduler counts a resource of this name in units.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/util/utils.go `IsScalarResourceName`.
-#[must_use]
 pub fn is_scalar(name: &str) -> bool {
     is_extended(name)
         || name.starts_with("hugepages-")
@@ -208,7 +202,6 @@ pub fn is_scalar(name: &str) -> bool {
 /// Whether this is an extended resource, with a domain outside `kubernetes.io`.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/helper `IsExtendedResourceName`.
-#[must_use]
 pub fn is_extended(name: &str) -> bool {
     name.contains('/') && !name.contains("kubernetes.io/") && !name.starts_with("requests.")
 }

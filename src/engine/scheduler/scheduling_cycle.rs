@@ -73,7 +73,6 @@ pub struct Algorithm {
 ///
 /// The whole cluster below 100 nodes; else a share that shrinks with the size, from 50 % down to
 /// 5 %, but never fewer than 100 nodes.
-#[must_use]
 pub fn nodes_to_find(percentage: u32, nodes: usize) -> usize {
     if nodes < MIN_FEASIBLE_NODES_TO_FIND {
         return nodes;
@@ -87,7 +86,6 @@ pub fn nodes_to_find(percentage: u32, nodes: usize) -> usize {
 
 impl Algorithm {
     /// A percentage of 0 adapts to the cluster size.
-    #[must_use]
     pub fn new(percentage_of_nodes_to_score: u32) -> Self {
         Algorithm { percentage_of_nodes_to_score, ..Algorithm::default() }
     }
@@ -242,25 +240,21 @@ impl Algorithm {
     }
 
     /// The feasible nodes of the last cycle.
-    #[must_use]
     pub fn suitable(&self) -> &[NodeId] {
         &self.feasible
     }
 
     /// The rejected nodes of the last cycle, with the reasons.
-    #[must_use]
     pub fn refused(&self) -> &[(NodeId, FilterRejection)] {
         &self.rejected
     }
 
     /// The scores of the last cycle.
-    #[must_use]
     pub const fn table(&self) -> &ScoreTable {
         &self.table
     }
 
     /// The work done by the last cycle.
-    #[must_use]
     pub const fn work(&self) -> CycleWork {
         self.work
     }

@@ -125,14 +125,12 @@ impl SpreadIndex {
 
     /// Pods of the group on a node.
     #[inline]
-    #[must_use]
     pub fn on_node(&self, group: GroupId, node: NodeId) -> u32 {
         self.by_node(group).get(node.index()).copied().unwrap_or(0)
     }
 
     /// The counts by node index. Missing entries are 0.
     #[inline]
-    #[must_use]
     pub fn by_node(&self, group: GroupId) -> &[u32] {
         &self.groups[group.0 as usize].by_node
     }

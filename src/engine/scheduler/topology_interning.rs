@@ -18,7 +18,6 @@ pub struct KeyId(u32);
 
 impl KeyId {
     /// As an index into tables by key.
-    #[must_use]
     pub const fn index(self) -> usize {
         self.0 as usize
     }
@@ -33,7 +32,6 @@ impl ValueId {
     pub const MISSING: ValueId = ValueId(0);
 
     /// As an index into tables by value.
-    #[must_use]
     pub const fn index(self) -> usize {
         self.0 as usize
     }
@@ -59,7 +57,6 @@ pub struct TopologyIndex {
 
 impl TopologyIndex {
     /// The ID of a registered key.
-    #[must_use]
     pub fn key(&self, name: &str) -> Option<KeyId> {
         let index = self.keys.iter().position(|key| key.name == name)?;
         u32::try_from(index).ok().map(KeyId)
@@ -80,13 +77,11 @@ impl TopologyIndex {
     }
 
     /// How many keys are registered.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.keys.len()
     }
 
     /// Whether no key is registered.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }
@@ -120,32 +115,27 @@ impl TopologyIndex {
 
     /// A node's value for `key`, or [`ValueId::MISSING`].
     #[inline]
-    #[must_use]
     pub fn value_on(&self, node: NodeId, key: KeyId) -> ValueId {
         let value = self.keys[key.index()].by_node.get(node.index());
         value.copied().unwrap_or(ValueId::MISSING)
     }
 
     /// The values by node index. Nodes past the end have none.
-    #[must_use]
     pub fn values_by_node(&self, key: KeyId) -> &[ValueId] {
         &self.keys[key.index()].by_node
     }
 
     /// How many present nodes have each value of `key`.
-    #[must_use]
     pub fn nodes_by_value(&self, key: KeyId) -> &[u32] {
         &self.keys[key.index()].nodes
     }
 
     /// Whether every present node has a value of `key`.
-    #[must_use]
     pub fn is_everywhere(&self, key: KeyId) -> bool {
         self.keys[key.index()].nodes[ValueId::MISSING.index()] == 0
     }
 
     /// The text of a value.
-    #[must_use]
     pub fn value_name(&self, key: KeyId, index: usize) -> &Str {
         &self.keys[key.index()].names[index]
     }

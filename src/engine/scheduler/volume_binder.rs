@@ -92,7 +92,6 @@ pub enum VolumeChoice {
 
 impl VolumeRequirements {
     /// Whether all bound volumes are reachable from the node.
-    #[must_use]
     pub fn are_near(&self, node: &str, labels: &Labels) -> bool {
         self.bound.iter().all(|volume| volume.is_near(node, labels))
     }
@@ -100,7 +99,6 @@ impl VolumeRequirements {
     /// The choice for each delayed claim, or `None` if any cannot be satisfied.
     ///
     /// Source: `FindPodVolumes`.
-    #[must_use]
     pub fn choose(&self, node: &str, labels: &Labels) -> Option<Vec<VolumeChoice>> {
         let mut taken: Vec<&Str> = Vec::new();
         let mut choices = Vec::with_capacity(self.waiting.len());
@@ -124,7 +122,6 @@ impl VolumeRequirements {
     }
 
     /// Whether there is capacity for the volumes to provision at this node.
-    #[must_use]
     pub fn have_room(&self, choices: &[VolumeChoice], labels: &Labels) -> bool {
         self.waiting.iter().zip(choices).all(|(delayed, choice)| {
             matches!(choice, VolumeChoice::Volume(_))
@@ -134,7 +131,6 @@ impl VolumeRequirements {
     }
 
     /// Whether storage utilization can differ between nodes.
-    #[must_use]
     pub fn can_be_weighed(&self) -> bool {
         self.waiting.iter().any(|delayed| !delayed.volumes.is_empty() || delayed.capacity.is_some())
     }
@@ -143,7 +139,6 @@ impl VolumeRequirements {
     /// capacity.
     ///
     /// Source: volume_binding.go `Score`.
-    #[must_use]
     pub fn use_by_class(&self, node: &str, labels: &Labels) -> OrderedMap<Str, (i64, i64)> {
         let choices = self.choose(node, labels).unwrap_or_default();
         let has_volume = choices.iter().any(|choice| matches!(choice, VolumeChoice::Volume(_)));
@@ -230,19 +225,16 @@ impl StorageCache {
     }
 
     /// The CSINode of each node.
-    #[must_use]
     pub const fn drivers(&self) -> &OrderedMap<Str, Arc<CSINode>> {
         &self.drivers
     }
 
     /// The claim called `name`.
-    #[must_use]
     pub fn get(&self, namespace: &Str, name: &Str) -> Option<&Arc<PersistentVolumeClaim>> {
         self.claims.get(&ObjectKey { namespace: namespace.clone(), name: name.clone() })
     }
 
     /// The provisioner of a StorageClass.
-    #[must_use]
     pub fn provisioner(&self, class: &str) -> Option<Str> {
         self.classes.get(class).map(|class| class.driver())
     }

@@ -71,7 +71,6 @@ impl NodeOrder {
     }
 
     /// The order, as of the last refresh.
-    #[must_use]
     pub fn list(&self) -> &[NodeId] {
         &self.list
     }

@@ -107,7 +107,6 @@ struct PendingRequest {
 
 impl TrafficGenerator {
     /// A client that begins to call at the start of the run.
-    #[must_use]
     pub fn new(config: Arc<Config>, client: TrafficClient) -> Self {
         let balancer = match &client.origin {
             ClientOrigin::Machine(_) => None,
@@ -206,13 +205,11 @@ impl TrafficGenerator {
     }
 
     /// The request statistics so far.
-    #[must_use]
     pub const fn stats(&self) -> &Stats {
         &self.stats
     }
 
     /// The current rate [thousandths of a request per second].
-    #[must_use]
     pub const fn rate(&self) -> u64 {
         self.rate
     }
@@ -223,7 +220,6 @@ impl TrafficGenerator {
         open.map(|request| (request.machine, request.pod.as_ref(), request.sent))
     }
 
-    #[must_use]
     pub const fn client(&self) -> &TrafficClient {
         &self.client
     }

@@ -56,14 +56,12 @@ impl Stats {
     }
 
     /// Requests lost, whatever the reason.
-    #[must_use]
     pub const fn lost(&self) -> u64 {
         self.no_endpoint + self.refused + self.timed_out + self.no_way
     }
 
     /// The latency at the `permille` quantile, overestimated by at most an eighth. `None` if nothing was
     /// served.
-    #[must_use]
     pub fn latency(&self, permille: u64) -> Option<Span> {
         let rank = (self.served * permille.min(1000)).div_ceil(1000).max(1);
         let mut seen = 0;

@@ -71,7 +71,6 @@ pub struct Kubectl {
 
 impl Kubectl {
     /// Creates a kubectl that reaches the API servers through `balancer`.
-    #[must_use]
     pub fn new(balancer: Slot) -> Self {
         let config = ClientConfig::new("kubernetes-admin").limited_to(QPS, BURST);
         Kubectl {
@@ -110,7 +109,6 @@ impl Kubectl {
     }
 
     /// How many commands are not finished yet.
-    #[must_use]
     pub fn busy(&self) -> usize {
         self.jobs.len() + self.etcdctl.len()
     }

@@ -88,7 +88,6 @@ impl MergeKey<'_> {
 impl MergeStrategy<'_> {
     /// Merges `desired` into `live` and removes the fields that are in `last` but not in `desired`. A null
     /// value deletes its field.
-    #[must_use]
     pub fn merged(&self, live: &Value, last: &Value, desired: &Value) -> Value {
         let Value::Object(desired) = desired else { return desired.clone() };
         let mut next = live.as_object().cloned().unwrap_or_default();

@@ -206,7 +206,6 @@ pub struct WatchPace {
 
 impl ApiCall {
     /// The verb in lower case, as audit logs and RBAC rules spell it.
-    #[must_use]
     pub const fn verb(&self) -> &'static str {
         match self {
             ApiCall::Get { .. } => "get",
@@ -222,7 +221,6 @@ impl ApiCall {
     }
 
     /// The kind that the call targets.
-    #[must_use]
     pub fn kind(&self) -> Kind {
         match self {
             ApiCall::Get { kind, .. }
@@ -236,7 +234,6 @@ impl ApiCall {
     }
 
     /// Namespace and name of the object it is about; empty for a list.
-    #[must_use]
     pub fn key(&self) -> ObjectKey {
         match self {
             ApiCall::Get { key, .. } | ApiCall::Patch { key, .. } | ApiCall::Delete { key, .. } => {
@@ -272,7 +269,6 @@ impl ApiCall {
     }
 
     /// Whether it changes anything.
-    #[must_use]
     pub const fn is_mutating(&self) -> bool {
         !matches!(self, ApiCall::Get { .. } | ApiCall::List { .. })
     }

@@ -101,7 +101,6 @@ pub enum WatchChange {
 
 impl WatchChange {
     /// The changed object, or the last one of a batch.
-    #[must_use]
     pub fn object(&self) -> Option<&Object> {
         match self {
             WatchChange::Added(object)
@@ -113,7 +112,6 @@ impl WatchChange {
     }
 
     /// The resource version of this event, or 0 if it has none.
-    #[must_use]
     pub fn version(&self) -> u64 {
         match self {
             WatchChange::Added(object)
@@ -128,7 +126,6 @@ impl WatchChange {
 
 impl ApiReply {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             ApiReply::Response(response) if response.result.is_ok() => "Response",

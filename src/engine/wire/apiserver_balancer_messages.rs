@@ -21,7 +21,6 @@ pub enum BalancerIn {
 
 impl BalancerIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             BalancerIn::Connect => "Connect",

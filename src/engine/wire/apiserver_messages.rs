@@ -84,7 +84,6 @@ pub enum ApiServerTimer {
 
 impl ApiServerIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             ApiServerIn::Open => "Open",

@@ -41,7 +41,6 @@ pub struct AccessReview {
 
 impl AuthorizerIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             AuthorizerIn::Review { .. } => "SubjectAccessReview",

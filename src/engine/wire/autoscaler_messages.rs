@@ -24,7 +24,6 @@ pub enum AutoscalerIn {
 
 impl AutoscalerIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             AutoscalerIn::Api(reply) => reply.label(),

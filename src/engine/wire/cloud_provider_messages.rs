@@ -99,7 +99,6 @@ pub enum MachineEventKind {
 
 impl CloudIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             CloudIn::Api(reply) => reply.label(),

@@ -38,7 +38,6 @@ pub enum ControllersTimer {
 
 impl ControllersIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             ControllersIn::Api(reply) => reply.label(),

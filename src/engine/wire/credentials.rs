@@ -123,7 +123,6 @@ impl Credential {
 
 impl Login {
     /// The login of a controller or of a program in a pod.
-    #[must_use]
     pub const fn issued() -> Login {
         Login { credential: Credential::Issued, acts_as: None }
     }

@@ -63,13 +63,11 @@ pub struct DnsQuery {
 }
 
 /// A Service's fully qualified domain name.
-#[must_use]
 pub fn name_of(service: &ObjectKey) -> String {
     format!("{}.{}.svc.cluster.local", service.name, service.namespace)
 }
 
 /// All records of a Service with these slices: those of its own name first.
-#[must_use]
 pub fn records<'s>(
     service: &Service,
     slices: impl IntoIterator<Item = &'s Arc<EndpointSlice>>,

@@ -14,7 +14,6 @@ macro_rules! properties {
             pub const ALL: &[Property] = &[$(Property::$variant),+];
 
             /// Its stable name.
-            #[must_use]
             pub const fn name(self) -> &'static str {
                 match self { $(Property::$variant => $name,)+ }
             }
@@ -73,7 +72,6 @@ properties! {
 
 impl Property {
     /// The property called `name`.
-    #[must_use]
     pub fn named(name: &str) -> Option<Property> {
         Property::ALL.iter().copied().find(|property| property.name() == name)
     }

@@ -45,7 +45,6 @@ pub struct Lost {
 
 impl Lost {
     /// The object, unless it is one that comes and goes.
-    #[must_use]
     pub fn of(object: &Object) -> Option<Lost> {
         let (kind, key) = (object.kind(), object.key());
         let is_own = object.meta().controller().is_none();

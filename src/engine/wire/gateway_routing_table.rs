@@ -68,7 +68,6 @@ impl GatewayProgram {
     /// The program of a pod, if it acts on Gateways: Traefik does when an option tells it to.
     ///
     /// Simplified: options in files are not read.
-    #[must_use]
     pub fn of(spec: &PodSpec) -> Option<Self> {
         let own = spec.containers.iter().find(|own| repository(&own.image) == "traefik")?;
         let options: Vec<String> =
@@ -94,7 +93,6 @@ impl GatewayProgram {
     ///
     /// Simplified: certificates are not looked at, and nobody serves `TLS`, `TCP` and `UDP`.
     /// Source: kubernetes-sigs/gateway-api:apis/v1/gateway_types.go `ListenerConditionAccepted`.
-    #[must_use]
     pub fn refuses(&self, listener: &Listener) -> Option<&'static str> {
         if !matches!(listener.protocol.as_str(), "HTTP" | "HTTPS") {
             return Some("UnsupportedProtocol");
@@ -128,7 +126,6 @@ pub enum Course<'t> {
 
 impl GatewayTable {
     /// Whether there is nothing to act on.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.classes.is_empty()
     }
@@ -185,7 +182,6 @@ impl GatewayTable {
     }
 
     /// The Gateway that a route names, if it belongs to a controller.
-    #[must_use]
     pub fn parent(
         &self,
         controller: &str,
@@ -212,7 +208,6 @@ impl GatewayTable {
     }
 
     /// What is wrong with a backend of a route in `home`.
-    #[must_use]
     pub fn fault(
         &self,
         home: &Str,
@@ -230,7 +225,6 @@ impl GatewayTable {
     /// None: no rule fits, 404.
     ///
     /// Simplified: a request finds all listeners of a program, whatever the port at which it arrives.
-    #[must_use]
     pub fn lead(
         &self,
         program: &GatewayProgram,
@@ -261,7 +255,6 @@ impl GatewayTable {
     }
 
     /// The hosts for which a program serves a route, at all listeners that take it.
-    #[must_use]
     pub fn hosts(&self, program: &GatewayProgram, route: &RouteRules) -> Vec<Str> {
         let mut hosts = Vec::new();
         for parent in &route.parents {

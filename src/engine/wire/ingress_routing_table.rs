@@ -28,7 +28,6 @@ const CONTROLLERS: &[(&str, &str)] = &[
 ];
 
 /// The controller name for `image`, or `None` if it is not an ingress controller.
-#[must_use]
 pub fn controller_for_image(image: &str) -> Option<&'static str> {
     let repo = repository(image);
     CONTROLLERS.iter().find(|(image, _)| *image == repo).map(|(_, name)| *name)
@@ -48,7 +47,6 @@ impl Url {
     /// Parses a URL. The scheme is optional; ports and query strings are rejected.
     ///
     /// Simplified: TLS certificates are not checked.
-    #[must_use]
     pub fn read(text: &str) -> Option<Url> {
         let text = text.strip_prefix("https://").or(text.strip_prefix("http://")).unwrap_or(text);
         let (host, path) = text.find('/').map_or((text, "/"), |at| text.split_at(at));
@@ -117,7 +115,6 @@ impl IngressTable {
     ///
     /// Simplified: an Ingress without a class gets the default one from the controller, and not from the
     /// admission plugin `DefaultIngressClass`.
-    #[must_use]
     pub fn belongs(&self, ingress: &IngressRules, controller: &str) -> bool {
         match &ingress.class {
             Some(name) => {
@@ -131,7 +128,6 @@ impl IngressTable {
     }
 
     /// Routes a request for a controller, considering only the namespaces that it watches. `None` means 404.
-    #[must_use]
     pub fn lead(
         &self,
         (controller, watches): (&str, &dyn Fn(&Str) -> bool),

@@ -29,7 +29,6 @@ pub enum ProxyIn {
 
 impl ProxyIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             ProxyIn::Api(reply) => reply.label(),
@@ -96,7 +95,6 @@ pub enum IpvsScheduler {
 
 impl Balancing {
     /// The IPVS scheduler, or `None` if endpoints are picked at random.
-    #[must_use]
     pub fn scheduler(self) -> Option<IpvsScheduler> {
         (self.mode == ProxyMode::Ipvs).then_some(self.ipvs_scheduler)
     }

@@ -326,7 +326,6 @@ fn write_taint_command(
 
 impl KubectlIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             KubectlIn::Api(reply) => reply.label(),

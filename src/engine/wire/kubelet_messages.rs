@@ -53,7 +53,6 @@ pub enum KubeletTimer {
 
 impl KubeletIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             KubeletIn::Api(reply) => reply.label(),

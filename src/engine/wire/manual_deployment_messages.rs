@@ -102,13 +102,11 @@ pub enum ManualAction {
 
 impl ManualAction {
     /// Whether this is a manual maintenance command.
-    #[must_use]
     pub const fn is_human_action(self) -> bool {
         matches!(self, ManualAction::Started | ManualAction::Copied)
     }
 
     /// Whether this is a manual command of the initial setup.
-    #[must_use]
     pub const fn is_set_up(self) -> bool {
         matches!(self, ManualAction::SetUp | ManualAction::FirstTable)
     }
@@ -116,7 +114,6 @@ impl ManualAction {
 
 impl HostsIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub const fn label(&self) -> &'static str {
         match self {
             HostsIn::Start(..) => "DockerStart",

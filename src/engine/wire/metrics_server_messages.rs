@@ -91,7 +91,6 @@ pub struct ContainerSample {
 
 impl MetricsIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             MetricsIn::Api(reply) => reply.label(),

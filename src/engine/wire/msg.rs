@@ -42,7 +42,6 @@ macro_rules! inboxes {
 
         impl Msg {
             /// The message's name, as traces and diagrams show it.
-            #[must_use]
             pub fn label(&self) -> &'static str {
                 match self {
                     $(Msg::$name(inbox) => inbox.label(),)*

@@ -113,7 +113,6 @@ impl Policies {
         }
     }
 
-    #[must_use]
     pub fn pod(&self, key: &ObjectKey) -> Option<&Pod> {
         self.pods.get(key).map(AsRef::as_ref)
     }
@@ -124,7 +123,6 @@ impl Policies {
     }
 
     /// The policy that blocks egress from `pod` to `target`.
-    #[must_use]
     pub fn bars_leaving(&self, pod: &Pod, target: &TargetEndpoint) -> Option<PolicyDenial> {
         let pod = self.latest_pod(pod);
         if pod.metadata.key() == target.pod {
@@ -139,7 +137,6 @@ impl Policies {
     }
 
     /// The policy that blocks ingress into `pod` from `from`.
-    #[must_use]
     pub fn bars_entering(
         &self,
         pod: &Pod,
@@ -169,7 +166,6 @@ impl Policies {
     /// The policy that blocks a pod's DNS lookups.
     ///
     /// Simplified: only UDP is checked, since resolvers try it first.
-    #[must_use]
     pub fn bars_names(&self, pod: &Pod) -> Option<PolicyDenial> {
         let pod = self.latest_pod(pod);
         let port = DestinationPort { number: 53, protocol: "UDP", of: Some(&self.dns) };

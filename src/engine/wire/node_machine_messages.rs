@@ -73,13 +73,11 @@ pub struct ProxyRules {
 }
 
 impl ProxyRules {
-    #[must_use]
     pub fn get(&self, service: &ObjectKey) -> Option<&ServiceRules> {
         self.services.get(service).map(AsRef::as_ref)
     }
 
     /// Like `get`, but returns the `Arc`.
-    #[must_use]
     pub fn shared(&self, service: &ObjectKey) -> Option<&Arc<ServiceRules>> {
         self.services.get(service)
     }
@@ -96,7 +94,6 @@ impl ProxyRules {
     }
 
     /// The NetworkPolicy table, or `None` if policies are unused or not enforced.
-    #[must_use]
     pub fn policies(&self) -> Option<&Policies> {
         self.policies.as_deref()
     }
@@ -105,7 +102,6 @@ impl ProxyRules {
         self.policies = Some(policies);
     }
 
-    #[must_use]
     pub fn ingress_rules(&self) -> Option<&IngressTable> {
         self.ingress_rules.as_deref()
     }
@@ -114,7 +110,6 @@ impl ProxyRules {
         self.ingress_rules = Some(ingress_rules);
     }
 
-    #[must_use]
     pub fn gateways(&self) -> Option<&GatewayTable> {
         self.gateways.as_deref()
     }
@@ -124,13 +119,11 @@ impl ProxyRules {
     }
 
     /// The total number of endpoints, ready or not.
-    #[must_use]
     pub const fn endpoints(&self) -> usize {
         self.endpoints
     }
 
     /// The fingerprint of the rules, for the run digest.
-    #[must_use]
     pub const fn mark(&self) -> u64 {
         self.fingerprint
     }
@@ -156,7 +149,6 @@ pub struct ServiceRules {
 }
 
 impl ServiceRules {
-    #[must_use]
     pub fn new(service: Arc<Service>, slices: Vec<Arc<EndpointSlice>>) -> Self {
         let all = || slices.iter().flat_map(|slice| &slice.endpoints);
         let ready = all().filter(|endpoint| endpoint.conditions.ready).count();
@@ -296,7 +288,6 @@ pub enum RuntimeTimer {
 
 impl RuntimeIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             RuntimeIn::Cri(call) => call.label(),

@@ -317,7 +317,6 @@ pub struct RequestNote {
 
 impl RequestNote {
     /// The Service that did not answer, or the one that was called.
-    #[must_use]
     pub fn told_of(&self) -> &ObjectKey {
         self.beyond.as_ref().unwrap_or(&self.service)
     }

@@ -19,7 +19,6 @@ impl Routes {
         routes
     }
 
-    #[must_use]
     pub fn machine_of(&self, node: &str) -> Option<Slot> {
         self.machines.get(node).copied()
     }

@@ -19,7 +19,6 @@ pub enum SchedulerIn {
 
 impl SchedulerIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             SchedulerIn::Api(reply) => reply.label(),

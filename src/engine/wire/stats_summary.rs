@@ -32,7 +32,6 @@ pub struct ResourceStats {
 }
 
 impl ResourceStats {
-    #[must_use]
     pub const fn available(self) -> u64 {
         self.capacity.saturating_sub(self.used)
     }
@@ -59,13 +58,11 @@ pub struct ContainerStats {
 
 impl PodStats {
     /// Memory of all containers \[bytes\].
-    #[must_use]
     pub fn memory(&self) -> u64 {
         self.containers.iter().map(|container| container.memory).sum()
     }
 
     /// The disk usage of containers and volumes, in bytes.
-    #[must_use]
     pub fn disk(&self) -> u64 {
         let volumes: u64 = self.volumes.iter().map(|(_, bytes)| bytes).sum();
         self.containers.iter().map(|container| container.disk).sum::<u64>() + volumes

@@ -17,7 +17,6 @@ pub struct Status {
 }
 
 impl Status {
-    #[must_use]
     pub fn new(reason: StatusReason, message: impl Into<Str>) -> Self {
         Status { reason, message: message.into(), cause: Str::new() }
     }
@@ -55,7 +54,6 @@ pub enum StatusReason {
 
 impl StatusReason {
     /// The HTTP code; 0 for [`StatusReason::ConnectionLost`], which has none.
-    #[must_use]
     pub const fn code(self) -> u16 {
         match self {
             StatusReason::BadRequest => 400,

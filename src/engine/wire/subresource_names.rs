@@ -6,7 +6,6 @@ use super::api::{ApiCall, ObjectPart, Patch};
 
 impl Patch {
     /// The subresource that the patch modifies.
-    #[must_use]
     pub const fn part(&self) -> ObjectPart {
         match self {
             Patch::Status(_) | Patch::Conditions(_) | Patch::Unscheduled { .. } => {
@@ -27,13 +26,11 @@ impl Patch {
 
 impl ApiCall {
     /// Whether the response contains the object. Creating a subresource returns only a status.
-    #[must_use]
     pub const fn shows_object(&self) -> bool {
         !matches!(self, ApiCall::Bind { .. } | ApiCall::Evict { .. } | ApiCall::Token { .. })
     }
 
     /// The target subresource; empty for the object itself.
-    #[must_use]
     pub fn subresource(&self) -> &'static str {
         let part = match self {
             ApiCall::Bind { .. } => return "binding",

@@ -84,7 +84,6 @@ pub struct RateCurve {
 
 impl RateCurve {
     /// A constant rate, in thousandths of a request per second.
-    #[must_use]
     pub fn constant(milli_per_second: u64) -> Self {
         RateCurve { points: vec![(Span::ZERO, milli_per_second)], ..Default::default() }
     }
@@ -110,7 +109,6 @@ impl RateCurve {
     }
 
     /// The rate at time `since`, in thousandths of a request per second.
-    #[must_use]
     pub fn at(&self, since: Span) -> u64 {
         let since = match self.repeats_every {
             Some(period) if !period.is_zero() => Span::nanos(since.as_nanos() % period.as_nanos()),
@@ -138,7 +136,6 @@ fn interpolate(low: u64, high: u64, elapsed: u64, total: u64) -> u64 {
 
 impl TrafficIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             TrafficIn::Routed { .. } => "Routed",

@@ -30,7 +30,6 @@ const COLOURS: [[&str; 2]; 6] = [
 const DASHES: [&str; 5] = ["none", "9 4", "2 3", "10 3 2 3", "5 5"];
 
 /// Stacks the charts vertically. `narrow` selects the phone layout.
-#[must_use]
 pub fn render_svg(title: &str, charts: &[DistributionChart], narrow: bool, lang: Lang) -> String {
     let mut canvas = SvgCanvas::new(RenderOptions { lang, narrow, reserved_height: 0 }, Vec::new());
     let page = canvas.page.inset(10);

@@ -83,7 +83,6 @@ struct TextPlot<'a> {
 }
 
 /// The lines of a chart, at most `width` columns wide.
-#[must_use]
 pub fn render_terminal(
     chart: &DistributionChart,
     width: usize,

@@ -296,7 +296,6 @@ impl Caveat {
 
     /// The affected object.
     #[doc(hidden)]
-    #[must_use]
     pub fn subject(&self) -> &ObjectRef {
         &self.subject
     }

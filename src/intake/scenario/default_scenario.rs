@@ -269,7 +269,6 @@ pub(crate) fn dump_expectations(
 }
 
 /// Whether a workload has all its pods, they are ready, and it is neither being deleted nor rolling out.
-#[must_use]
 pub fn is_healthy(object: &Object) -> bool {
     let (desired, ready) = if let Object::Deployment(deployment) = object {
         // The old pods of a stuck rollout are ready, too.
@@ -288,7 +287,6 @@ pub fn is_healthy(object: &Object) -> bool {
 }
 
 /// Whether the object is expected to have running pods.
-#[must_use]
 pub fn should_have_pods(object: &Object) -> bool {
     if let Object::Job(job) = object {
         return job.spec.parallelism != Some(0) && !job.spec.suspend;

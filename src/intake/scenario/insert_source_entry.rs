@@ -17,13 +17,11 @@ pub use crate::aliases::scenario_insert_source_entry::*;
 
 /// Appends `entry` to the list `list` (`steps`, `expect`), creating it if needed. Returns `None` if the text
 /// is not a scenario.
-#[must_use]
 pub fn with_entry(text: &str, list: &str, entry: &str) -> Option<String> {
     with_entries(text, list, [entry.to_owned()])
 }
 
 /// Like `with_entry`, for any number of entries.
-#[must_use]
 pub fn with_entries(
     text: &str,
     list: &str,
@@ -45,7 +43,6 @@ pub fn with_entries(
 }
 
 /// Sets the field at `path`, creating missing fields. Returns `None` if the text is not a scenario.
-#[must_use]
 pub fn with_field(text: &str, path: &[&str], value: &str) -> Option<String> {
     let text = strip_bom(text);
     let root = parse_tree(text)?;
@@ -85,7 +82,6 @@ pub fn with_field(text: &str, path: &[&str], value: &str) -> Option<String> {
 
 /// Sets a flag, keeping the name that the scenario already uses for it. Returns `None` if the flag is unknown
 /// or the text is not a scenario.
-#[must_use]
 pub fn with_setting(text: &str, name: &str, value: &str) -> Option<String> {
     let text = strip_bom(text);
     let Ok(full) = settings::find(name).map(|setting| setting.full_name()) else {
@@ -106,7 +102,6 @@ pub fn with_setting(text: &str, name: &str, value: &str) -> Option<String> {
 
 /// Replaces the nodes with `count` workers n1, n2, … based on the first group. Returns `None` if the text is
 /// not a scenario.
-#[must_use]
 pub fn with_nodes(text: &str, count: u32) -> Option<String> {
     let text = strip_bom(text);
     let root = parse_tree(text)?;
@@ -173,7 +168,6 @@ pub(super) fn parse_scenario(text: &str) -> Option<Scenario> {
 }
 
 /// Whether a text can be read as RON.
-#[must_use]
 pub fn is_valid_ron(text: &str) -> bool {
     parse_tree(text).is_some()
 }
@@ -193,7 +187,6 @@ pub(super) fn parse_tree(text: &str) -> Option<SyntaxNode> {
 
 /// Rewrites manifest paths for a scenario that moves from `old` to `new`. Returns `None` if the text is not a
 /// scenario.
-#[must_use]
 pub fn rebase_paths(text: &str, old: &str, new: &str) -> Option<String> {
     let text = strip_bom(text);
     let root = parse_tree(text)?;
@@ -259,7 +252,6 @@ fn needs_comma(before: &str) -> bool {
 }
 
 /// Whether the text contains a comment outside of quotes.
-#[must_use]
 pub fn has_comment(text: &str) -> bool {
     let outside: String = text.split('"').step_by(2).collect();
     outside.contains("//") || outside.contains("/*")

@@ -102,7 +102,6 @@ pub fn is_manifest(name: &str) -> Option<bool> {
 
 /// Whether a text begins as a scenario does: with an attribute or a parenthesis, after comments.
 #[doc(hidden)]
-#[must_use]
 pub fn looks_like_scenario(text: &str) -> bool {
     let mut rest = text.trim_start_matches('\u{feff}').trim_start();
     while let Some((open, close)) =

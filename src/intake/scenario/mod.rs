@@ -62,7 +62,6 @@ pub use prova_syntax::{
 pub use prova_syntax::{format_version, limits, normalize_windows_paths, text_encoding};
 
 /// The commented starter scenario that `prova new` writes.
-#[must_use]
 pub const fn template(lang: crate::texts::Lang) -> &'static str {
     match lang {
         crate::texts::Lang::Tr => include_str!("template.ron"),

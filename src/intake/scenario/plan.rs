@@ -163,7 +163,6 @@ pub struct PlannedStep {
 
 impl PlannedStep {
     /// Whether the step targets machines or the network instead of API objects.
-    #[must_use]
     pub fn strikes(&self) -> bool {
         !self.action.value.is_of_objects()
     }
@@ -181,7 +180,6 @@ impl Plan {
     }
 
     /// Whether the cluster has etcd's members and their clients, and nothing else.
-    #[must_use]
     pub fn is_etcd_alone(&self) -> bool {
         self.cluster.control_planes == 0 && self.cluster.etcd > 0
     }
@@ -276,7 +274,6 @@ impl Plan {
 
     /// Whether a caveat makes the expectation's result inconclusive. For standalone manifests, only caveats
     /// about objects that might still appear count.
-    #[must_use]
     pub fn is_open(&self, expectation: &Expectation, failed: bool) -> bool {
         let counts = |caveat: &&Caveat| {
             !self.is_bare || caveat.turn == CaveatKind::Brings || caveat.is_left_out()

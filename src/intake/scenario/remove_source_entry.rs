@@ -14,7 +14,6 @@ pub use crate::aliases::scenario_remove_source_entry::*;
 
 /// Removes the step with this index in time order, if it exists. Returns `None` if the text is not a
 /// scenario.
-#[must_use]
 pub fn without_step(text: &str, number: usize) -> Option<String> {
     let scenario: Scenario = parse_scenario(text)?;
     let mut order: Vec<usize> = (0..scenario.steps.len()).collect();
@@ -27,7 +26,6 @@ pub fn without_step(text: &str, number: usize) -> Option<String> {
 
 /// Removes the steps, expectations and bookmarks that start after `until`. Returns `None` if the text is not
 /// a scenario.
-#[must_use]
 pub fn without_entries_after_end(text: &str) -> Option<String> {
     let scenario: Scenario = parse_scenario(text)?;
     let until = scenario.until.value;
@@ -45,7 +43,6 @@ pub fn without_entries_after_end(text: &str) -> Option<String> {
 }
 
 /// Removes the entry at index `number` from `list`. Returns `None` if there is no such entry.
-#[must_use]
 pub fn without_entry(text: &str, list: &str, number: usize) -> Option<String> {
     let text = strip_bom(text);
     let root = parse_tree(text)?;

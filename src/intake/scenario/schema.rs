@@ -291,7 +291,6 @@ pub struct Bookmark {
 
 impl Bookmark {
     /// Whether the bookmark has this name in either language.
-    #[must_use]
     pub fn is_called(&self, name: &str) -> bool {
         self.name.value == name || !name.is_empty() && self.alias == name
     }

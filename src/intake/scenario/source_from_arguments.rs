@@ -32,7 +32,6 @@ pub struct ScenarioSource {
 
 /// Generates source text that reproduces `plan`, which was loaded from `names` with `overrides`. Returns
 /// `None` if that is not possible.
-#[must_use]
 pub fn scenario_source(
     names: &[&str],
     overrides: &Overrides,

@@ -134,13 +134,11 @@ fn member_name(id: NodeId) -> MemberName {
 impl EtcdChecks {
     /// The first violation of each property, in order. If it was exempt, the first non-exempt one is also
     /// included.
-    #[must_use]
     pub fn violations(&self) -> &[BrokenProperty] {
         &self.results.violations
     }
 
     /// The first violation of a property, or of any.
-    #[must_use]
     pub fn first_violation(&self, property: Option<Property>) -> Option<&BrokenProperty> {
         self.violations()
             .iter()
@@ -157,24 +155,20 @@ impl EtcdChecks {
     }
 
     /// Whether all members of the leader's configuration run, follow it, and have applied its whole log.
-    #[must_use]
     pub fn is_converged(&self) -> bool {
         self.is_converged
     }
 
     /// Whether a write and a linearizable read, sent since a fault last began or ended, have succeeded.
-    #[must_use]
     pub fn is_serving(&self) -> bool {
         self.served == (true, true)
     }
 
-    #[must_use]
     pub fn requests(&self) -> LoadCounts {
         self.requests
     }
 
     /// The number of elections started and won since `from`.
-    #[must_use]
     pub fn elections_since(&self, from: SimTime) -> (usize, usize) {
         let since = |times: &Chunks<SimTime>| times.len() - times.partition_point(|at| *at < from);
         (since(&self.campaigns), since(&self.elected_at))

@@ -49,7 +49,6 @@ impl Observation {
 
     /// The checks of etcd's properties, if they run.
     #[doc(hidden)]
-    #[must_use]
     pub fn etcd_checks(&self) -> Option<&EtcdChecks> {
         self.etcd_checks.as_deref()
     }
@@ -69,7 +68,6 @@ impl Observation {
 
 impl EtcdChecks {
     /// Whether the fault violates the assumptions of Raft or leases.
-    #[must_use]
     pub fn is_outside_fault_model(fault: &str) -> bool {
         fault == OLD_DISK || CLOCK_FAULTS.iter().any(|(keyword, _)| *keyword == fault)
     }

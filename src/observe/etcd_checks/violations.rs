@@ -15,7 +15,6 @@ macro_rules! evidence {
 
         impl Evidence {
             /// The violated property.
-            #[must_use]
             pub const fn property(self) -> Property {
                 match self { $($(Evidence::$variant)|+ => Property::$property,)+ }
             }
@@ -84,7 +83,6 @@ macro_rules! situations {
             pub const ALL: &[Situation] = &[$(Situation::$variant),+];
 
             /// The situation's stable name.
-            #[must_use]
             pub const fn name(self) -> &'static str {
                 match self { $(Situation::$variant => $name,)+ }
             }

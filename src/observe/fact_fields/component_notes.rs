@@ -148,7 +148,6 @@ fn describe_kernel_note(note: KernelNote, directory: &Directory) -> Option<FactF
 }
 
 /// A role as the Raft paper names it.
-#[must_use]
 pub fn role_name(role: RaftRole) -> &'static str {
     match role {
         RaftRole::Follower => "follower",
@@ -159,7 +158,6 @@ pub fn role_name(role: RaftRole) -> &'static str {
 }
 
 /// The machine-readable name of the reason that a request was lost.
-#[must_use]
 pub fn loss_reason_name(reason: RequestLost) -> &'static str {
     match reason {
         RequestLost::NoEndpoint => "no-endpoint",

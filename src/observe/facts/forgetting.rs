@@ -79,7 +79,6 @@ fn is_generated(object: &Object) -> bool {
 impl Facts {
     /// Whether facts have been dropped or have no causes.
     #[doc(hidden)]
-    #[must_use]
     pub fn is_incomplete(&self) -> bool {
         self.pruned.is_some()
     }

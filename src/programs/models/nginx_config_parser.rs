@@ -11,7 +11,6 @@ pub use super::nginx_directive_contexts::{DirectiveContext, find_misplaced_direc
 pub const CONFIG_DIR: &str = "/etc/nginx";
 
 /// Whether a container runs nginx with the configuration in [`CONFIG_DIR`].
-#[must_use]
 pub fn runs_nginx(catalog: &Catalog, container: &Container) -> bool {
     container.command.is_empty()
         && catalog.with_origin(&container.image).any(|program| program.is(ProgramModel::Nginx))
@@ -33,7 +32,6 @@ pub fn replaces_default_server<'t>(
         || mounts_any(&["/etc/nginx/nginx.conf"]) && !texts.any(|text| text.contains("conf.d/"))
 }
 
-#[must_use]
 pub fn strip_comments(text: &str) -> String {
     let lines = text.lines().map(|line| {
         let comment = line
@@ -45,7 +43,6 @@ pub fn strip_comments(text: &str) -> String {
 }
 
 /// Finds obvious syntax errors: unbalanced braces or a missing semicolon.
-#[must_use]
 pub fn find_syntax_error(text: &str) -> Option<String> {
     // Quoted strings and patterns can contain any character.
     if text.contains(['\'', '"', '~', '\\']) {
@@ -67,7 +64,6 @@ pub fn find_syntax_error(text: &str) -> Option<String> {
 }
 
 /// The ports of `listen 80;` and `listen 0.0.0.0:8080 ssl;`.
-#[must_use]
 pub fn listen_ports(text: &str) -> Vec<i32> {
     let addresses = directive_args(text, "listen");
     addresses
@@ -89,7 +85,6 @@ fn directive_args<'t>(text: &'t str, name: &str) -> Vec<&'t str> {
 /// The hosts that nginx resolves at startup. Names in variables are resolved later.
 ///
 /// Source: nginx.org/en/docs/http/ngx_http_proxy_module.html `proxy_pass`.
-#[must_use]
 pub fn upstreams(text: &str) -> Vec<String> {
     let groups = directive_args(text, "upstream");
     let mut hosts: Vec<String> = Vec::new();
@@ -117,7 +112,6 @@ fn proxy_targets(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The proxy targets on `localhost`, which are other containers of the same pod.
-#[must_use]
 pub fn localhost_targets(text: &str) -> Vec<&str> {
     let addresses = proxy_targets(text).filter_map(|target| target.split('/').next());
     let is_local =

@@ -20,7 +20,6 @@ pub enum DirectiveContext {
 
 impl DirectiveContext {
     /// The context of the file at `path` in a mounted volume.
-    #[must_use]
     pub fn for_mounted_file(mount: &VolumeMount, path: &str) -> Self {
         let folder = mount.mount_path.trim_end_matches('/');
         let full_path =
@@ -69,7 +68,6 @@ const MAIN_DIRECTIVES: &[&str] = &[
 const ALSO_IN_HTTP: [&str; 2] = ["error_log", "include"];
 
 /// The first directive that is not allowed in its context, or the missing section.
-#[must_use]
 pub fn find_misplaced_directive(text: &str, context: DirectiveContext) -> Option<String> {
     let names = top_level_directives(text)?;
     let has = |name: &str| names.iter().any(|other| other == name);

@@ -10,7 +10,6 @@ pub const UNSEAL_COMMAND: &str = "vault operator unseal";
 
 /// Whether `probe` checks a server that starts sealed and is not auto-unsealed by a configuration in
 /// `objects`.
-#[must_use]
 pub fn is_sealed(
     catalog: &Catalog,
     container: &Container,

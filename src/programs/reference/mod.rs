@@ -111,20 +111,17 @@ fn split_reference(image: &str) -> (&str, &str, &str) {
 }
 
 /// An image without registry, tag and digest: `prom/prometheus`.
-#[must_use]
 pub fn repository(image: &str) -> &str {
     split_reference(image).1
 }
 
 /// The tag of an image, or its digest if it has no tag.
-#[must_use]
 pub fn tag(image: &str) -> &str {
     split_reference(image).2
 }
 
 /// The name of an image without registry, tag and digest, if it is an official one: `nginx` for
 /// `docker.io/library/nginx:1.27`.
-#[must_use]
 pub fn official_name(image: &str) -> Option<&str> {
     let name = image.split('@').next()?;
     let (prefix, last) = name.rsplit_once('/').unwrap_or(("", name));
@@ -141,7 +138,6 @@ const PUBLIC_REGISTRIES: &str =
     "docker.io index.docker.io k8s.gcr.io mirror.gcr.io registry-1.docker.io registry.k8s.io";
 
 /// Whether an image with an official name could be a private image, such as `registry.shop.io/nginx`.
-#[must_use]
 pub fn may_be_private(image: &str) -> bool {
     let prefix = image.split('@').next().and_then(|name| name.rsplit_once('/'));
     official_name(image).is_some()
@@ -151,7 +147,6 @@ pub fn may_be_private(image: &str) -> bool {
 }
 
 /// Returns containerd's error message if no Linux node can ever pull the image.
-#[must_use]
 pub fn permanent_pull_error(image: &str) -> Option<String> {
     let (host, repository, tag) = split_reference(image);
     let server = host.split(':').next().unwrap_or(host);
@@ -171,7 +166,6 @@ pub fn permanent_pull_error(image: &str) -> Option<String> {
 }
 
 /// Parses a tag into (major, minor). `latest` sorts after all versions, and `8` after every `8.x`.
-#[must_use]
 pub fn version(tag: &str) -> (u32, u32) {
     let mut numbers = tag.trim_start_matches('v').split(['.', '-']).map(str::parse::<u32>);
     let mut next = || numbers.next().and_then(Result::ok).unwrap_or(u32::MAX);
@@ -182,7 +176,6 @@ pub fn version(tag: &str) -> (u32, u32) {
 /// Returns containerd's error message if the image is known to be unavailable from public registries.
 ///
 /// Simplified: assumes that the image was not manually loaded onto the nodes.
-#[must_use]
 pub fn public_pull_error(image: &str) -> Option<String> {
     let (host, repository, tag) = split_reference(image);
     let (server, port) = host.split_once(':').unwrap_or((host, "80"));
@@ -261,7 +254,6 @@ fn has_schema1_manifest(host: &str, repository: &str, tag: &str) -> bool {
 }
 
 /// Whether the name is probably a mistake or a placeholder, although the image could exist.
-#[must_use]
 pub fn is_suspicious(image: &str) -> bool {
     let (host, repository, tag) = split_reference(image);
     if public_pull_error(image).is_some() {
@@ -292,7 +284,6 @@ fn is_too_old(repository: &str, tag: &str) -> bool {
 }
 
 /// Whether `name` is one of the words in `names`.
-#[must_use]
 pub fn contains_word(names: &str, name: &str) -> bool {
     // Most names do not match, and a substring search is faster than splitting.
     names.contains(name) && names.split_whitespace().any(|word| word == name)

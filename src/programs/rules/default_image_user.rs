@@ -7,7 +7,6 @@ use crate::catalog_rule_types::UserRule;
 use crate::reference::{may_be_private, tag};
 
 /// The user of an image, if it is known.
-#[must_use]
 pub fn default_user<'c>(catalog: &'c Catalog, image: &str) -> Option<&'c ImageUserSpec> {
     /// The user of the tags `nonroot`. Source: GoogleContainerTools/distroless:README.md.
     static NONROOT: ImageUserSpec = ImageUserSpec::Uid(65532);

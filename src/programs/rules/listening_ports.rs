@@ -6,7 +6,6 @@ use crate::api::{Container, Str};
 use crate::shell;
 
 /// The target port of a probe. `None` if the probe uses no port, 0 if the named port does not exist.
-#[must_use]
 pub fn probe_port(container: &Container, probe: &Probe) -> Option<i32> {
     let http = probe.http_get.as_ref().map(|action| &action.port);
     let port = http.or_else(|| probe.tcp_socket.as_ref().map(|action| &action.port));
@@ -19,7 +18,6 @@ pub fn probe_port(container: &Container, probe: &Probe) -> Option<i32> {
 ///
 /// Simplified: a declared port is open unless the options of a known program show otherwise. In reality,
 /// declared ports can be incomplete or wrong.
-#[must_use]
 pub fn listens_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
     if let Some(is_open) = shell::answers_health(catalog, container, port) {
         return Some(is_open);

@@ -16,7 +16,6 @@ const DEFAULT_MEMORY: u64 = 48 << 20;
 const MIN_MEMORY: u64 = 6 << 20;
 
 /// Estimates a container's memory usage in bytes: half of its request, or else half of its limit.
-#[must_use]
 pub fn memory_usage(catalog: &Catalog, container: &Container) -> u64 {
     let amount = |list: &ResourceList| {
         let bytes = list.get(&well_known_constants::MEMORY)?.value();
@@ -78,7 +77,6 @@ fn may_set_heap_size(container: &Container) -> bool {
 }
 
 /// The time until the program listens, in addition to the default startup time.
-#[must_use]
 pub fn extra_startup_time(catalog: &Catalog, container: &Container) -> Span {
     let seconds = catalog.program(&container.image).startup_seconds;
     seconds
@@ -94,7 +92,6 @@ pub(crate) fn memory_for_version(memory: Option<MemoryRule>, image: &str) -> u64
 }
 
 /// The heap size in bytes that the JVM options commit at startup.
-#[must_use]
 pub fn pretouched_heap<'a>(
     catalog: &Catalog,
     image: &str,

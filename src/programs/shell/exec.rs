@@ -31,12 +31,10 @@ pub struct ExecOutput {
 }
 
 impl ExecOutput {
-    #[must_use]
     pub fn success(stdout: impl Into<String>) -> ExecOutput {
         ExecOutput { stdout: stdout.into(), ..ExecOutput::default() }
     }
 
-    #[must_use]
     pub fn failure(code: i32, stderr: impl Into<String>) -> ExecOutput {
         ExecOutput { stdout: String::new(), stderr: stderr.into(), code }
     }

@@ -79,7 +79,6 @@ pub(super) fn dependency_failure(
 
 /// The probe failure of a program that has run for `age`. `None` if the probe succeeds or the result is
 /// unknown.
-#[must_use]
 pub fn runtime_probe_failure(
     catalog: &Catalog,
     (container, age): (&Container, Span),

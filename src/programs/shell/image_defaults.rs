@@ -37,7 +37,6 @@ const fn uses_default_command(container: &Container) -> bool {
 /// docker-entrypoint.sh (`NODENAME`): with these the replicas also open the ports on which they talk to each
 /// other; jenkinsci/docker:jenkins.sh (`JENKINS_OPTS`: `--httpPort=…`); doc.traefik.io/traefik/reference/
 /// static-configuration/env (`TRAEFIK_…`); influxdata/influxdb:services/graphite (`INFLUXDB_GRAPHITE_ENABLED`).
-#[must_use]
 pub fn may_override_ports(container: &Container) -> bool {
     let Container { env, env_from, volume_mounts, .. } = container;
     let mut mounts = volume_mounts.iter();
@@ -51,14 +50,12 @@ pub fn may_override_ports(container: &Container) -> bool {
 }
 
 /// The ports that a container listens on, if the image alone determines them.
-#[must_use]
 pub fn known_ports(catalog: &Catalog, container: &Container) -> Option<Vec<i32>> {
     default_ports(catalog, container).filter(|_| !is_private_lookalike(catalog, container))
 }
 
 /// Whether the image is probably a private one that shares its name with an official image: it is in another
 /// registry, and the manifest declares none of the official image's ports.
-#[must_use]
 pub fn is_private_lookalike(catalog: &Catalog, container: &Container) -> bool {
     let declared = &container.ports;
     let is_undeclared =
@@ -135,7 +132,6 @@ fn is_executable_arg(container: &Container, first: &str) -> bool {
 }
 
 /// Whether the first argument is an operand, such as a file path, rather than an option or an executable.
-#[must_use]
 pub fn first_arg_is_operand(catalog: &Catalog, container: &Container) -> bool {
     let first = container.args.first().filter(|arg| !arg.starts_with('-'));
     let is_run =
@@ -189,7 +185,6 @@ const SERVER_EXECUTABLES: &str =
     "caddy httpd-foreground mariadbd memcached mongod mysqld nginx postgres redis-server";
 
 /// Whether the container is known to run its official image's main server.
-#[must_use]
 pub fn is_server(catalog: &Catalog, container: &Container) -> bool {
     let Container { image, command, args, .. } = container;
     let entry = catalog.mirrored(image);
@@ -207,7 +202,6 @@ pub fn is_server(catalog: &Catalog, container: &Container) -> bool {
 }
 
 /// Whether the image or manifest indicates a long-running server.
-#[must_use]
 pub fn is_long_running(catalog: &Catalog, container: &Container) -> bool {
     let probed = container.readiness_probe.is_some() || container.liveness_probe.is_some();
     let program = catalog.mirrored(&container.image);

@@ -23,7 +23,6 @@ const KEYCLOAK_MAIN_PORT_SETTINGS: [&[&str]; 2] = [
 
 /// Whether the container serves health checks on `port`. `None` if it is not the health port of a well-known
 /// image.
-#[must_use]
 pub fn serves_health_checks(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
     let program =
         Some(catalog.program(&container.image)).filter(|program| program.has_health_port(port))?;
@@ -49,7 +48,6 @@ const TRAEFIK_INTERNAL_OPTIONS: [&str; 4] =
 
 /// Whether the options of MinIO, NATS or Traefik open `port`. `None` for other programs and ports, or if a
 /// file or variable may override the options.
-#[must_use]
 pub fn is_port_opened_by_options(
     catalog: &Catalog,
     container: &Container,

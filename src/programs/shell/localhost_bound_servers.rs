@@ -59,7 +59,6 @@ fn basename(word: &str) -> &str {
 }
 
 /// Whether the container's server is known to listen only on `127.0.0.1`.
-#[must_use]
 pub fn binds_only_localhost(container: &Container) -> bool {
     let Container { command, args, env, env_from, .. } = container;
     let words =

@@ -203,7 +203,6 @@ impl FileChanges {
     }
 
     /// The initial state of a container, with no recorded changes.
-    #[must_use]
     pub fn at_start(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> Self {
         let is_known =
             ContainerFs::new(catalog, spec, index).is_some_and(|fs| fs.has_known_contents());
@@ -225,7 +224,6 @@ impl FileChanges {
 }
 
 /// Interprets a container's command. `lookup` reports whether a Service is reachable.
-#[must_use]
 pub fn predict_behavior(
     catalog: &Catalog,
     container: (&PodSpec, ContainerIndex),
@@ -237,7 +235,6 @@ pub fn predict_behavior(
 
 /// Like `predict_behavior`, with the variables of the Services that existed when the container was created.
 /// `links` is `None` if they are unknown.
-#[must_use]
 pub fn predict_behavior_with_links(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),
@@ -310,7 +307,6 @@ fn interpret(
 }
 
 /// Whether `program` is mounted from a ConfigMap or Secret without execute permission.
-#[must_use]
 pub fn is_non_executable_mount(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),
@@ -323,7 +319,6 @@ pub fn is_non_executable_mount(
 ///
 /// `files` holds the main process's changes so far. The duration is `None` if the command never exits. The
 /// code is `None` if unknown, or [`NOT_STARTED`] if the executable is missing.
-#[must_use]
 pub fn predict_exec(
     catalog: &Catalog,
     container: (&PodSpec, ContainerIndex),

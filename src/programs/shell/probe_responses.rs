@@ -12,7 +12,6 @@ use super::image_defaults::{is_server, may_override_ports};
 use super::known_health_ports;
 
 /// Returns the outcome if the probe is certain to fail.
-#[must_use]
 pub fn known_probe_failure(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),

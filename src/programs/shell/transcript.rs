@@ -139,7 +139,6 @@ impl Recorder<'_> {
 ///
 /// `lookup_at` returns whether a Service was reachable at a given age, and `date` returns the output of
 /// `date` at that age.
-#[must_use]
 pub fn record_transcript(
     subject: TargetContainer<'_>,
     until: Span,

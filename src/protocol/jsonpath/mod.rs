@@ -52,7 +52,6 @@ pub fn find<'a>(path: &str, object: &'a Value) -> Result<Vec<&'a Value>, String>
 }
 
 /// One result as a template prints it: a string without quotes, a collection as JSON.
-#[must_use]
 pub fn to_text(value: &Value) -> String {
     if value.is_string() || value.is_number() {
         go_formatting::print(value)

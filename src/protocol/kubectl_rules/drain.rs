@@ -37,7 +37,6 @@ pub enum DaemonSetLookup {
 }
 
 /// The name of the DaemonSet that controls a running pod.
-#[must_use]
 pub fn daemon_set_of(pod: &Value) -> Option<&str> {
     let owner = controller(pod).filter(|owner| owner["kind"] == "DaemonSet" && !is_finished(pod));
     owner.map(|owner| owner.text("name"))
@@ -70,7 +69,6 @@ pub struct DrainFilter {
 }
 
 impl DrainFilter {
-    #[must_use]
     pub fn new(flags: Flags) -> DrainFilter {
         DrainFilter { flags, ..DrainFilter::default() }
     }
@@ -108,13 +106,11 @@ impl DrainFilter {
     }
 
     /// The errors that block the drain, if any.
-    #[must_use]
     pub fn errors(&self) -> Vec<String> {
         self.errors.lines().map(|line| format!("cannot delete {line}")).collect()
     }
 
     /// The line that is printed before the first eviction.
-    #[must_use]
     pub fn warning(&self) -> Option<String> {
         let lines: Vec<String> = self.warnings.lines().collect();
         (!lines.is_empty()).then(|| format!("Warning: {}", lines.join("; ")))

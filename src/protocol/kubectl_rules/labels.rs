@@ -5,12 +5,10 @@
 use serde_json::Value;
 
 /// The current value of `key`, if `new` would change it.
-#[must_use]
 pub fn overwritten_value<'a>(map: &'a Value, key: &str, new: Option<&str>) -> Option<&'a str> {
     map[key].as_str().filter(|old| new.is_some_and(|new| new != *old))
 }
 
-#[must_use]
 pub fn overwrite_error(key: &str, old: &str) -> String {
     format!("'{key}' already has a value ({old}), and --overwrite is false")
 }

@@ -27,19 +27,16 @@ use crate::json_field_access::Json;
 pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
 /// Whether a pod has succeeded or failed.
-#[must_use]
 pub fn is_finished(pod: &Value) -> bool {
     matches!(pod.text("status.phase"), "Succeeded" | "Failed")
 }
 
 /// The owner reference of the object's controller.
-#[must_use]
 pub fn controller(object: &Value) -> Option<&Value> {
     object.list("metadata.ownerReferences").iter().find(|owner| owner.is_true("controller"))
 }
 
 /// Whether `owner` is the controller of `object`.
-#[must_use]
 pub fn is_controlled_by(object: &Value, owner: &Value) -> bool {
     controller(object).is_some_and(|reference| reference["uid"] == *owner.at("metadata.uid"))
 }

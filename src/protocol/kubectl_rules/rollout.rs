@@ -93,7 +93,6 @@ pub fn revisions(
 }
 
 /// The pod template of a ReplicaSet or ControllerRevision.
-#[must_use]
 pub fn template_of(revision: &Value) -> Value {
     let path = if revision.has("data") { "data.spec.template" } else { "spec.template" };
     let mut template = revision.at(path).clone();
@@ -102,7 +101,6 @@ pub fn template_of(revision: &Value) -> Value {
 }
 
 /// Whether two pod templates are equal apart from the label `pod-template-hash`.
-#[must_use]
 pub fn same_template(a: &Value, b: &Value) -> bool {
     let normalize = |template: &Value| {
         let mut template = template.clone();
@@ -154,7 +152,6 @@ pub fn skipped_undo_message(
 }
 
 /// The pod template and the annotations of a Deployment after an undo to a ReplicaSet.
-#[must_use]
 pub fn rollback_template_and_annotations(
     deployment: &Value,
     replica_set: &Value,

@@ -8,7 +8,6 @@ use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 
 /// Whether the keys are equal and the effect of `pattern` is equal or empty.
-#[must_use]
 pub fn matches_taint(pattern: &Value, taint: &Value) -> bool {
     pattern["key"] == taint["key"]
         && (pattern["effect"] == "" || pattern["effect"] == taint["effect"])

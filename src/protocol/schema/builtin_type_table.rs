@@ -73,7 +73,6 @@ pub enum BuiltinType {
 }
 
 /// All built-in kinds, with the preferred version of each first.
-#[must_use]
 pub fn kinds() -> &'static [BuiltinKind] {
     &TABLE.kinds
 }
@@ -100,13 +99,11 @@ impl TypeTable {
 
 impl Struct {
     /// Looks up a type by a name such as `core.v1.Pod`.
-    #[must_use]
     pub fn by_name(name: &str) -> Option<&'static Struct> {
         let (line, parsed) = TABLE.structs.get(name)?;
         Some(parsed.get_or_init(|| Struct::parse(line)))
     }
 
-    #[must_use]
     pub fn field(&self, name: &str) -> Option<&StructField> {
         self.fields.get(self.names.binary_search(&name).ok()?)
     }
@@ -170,13 +167,11 @@ impl BuiltinType {
         }
     }
 
-    #[must_use]
     pub fn as_struct(&self) -> Option<&'static Struct> {
         if let BuiltinType::Struct(name) = self { Struct::by_name(name) } else { None }
     }
 
     /// The type of the field or map entry `key`.
-    #[must_use]
     pub fn child_type(&'static self, key: &str) -> Option<&'static BuiltinType> {
         if let BuiltinType::Map(value) = self {
             return Some(value);
@@ -185,7 +180,6 @@ impl BuiltinType {
     }
 
     /// The Kubernetes type name. Empty for Go's built-in types.
-    #[must_use]
     pub fn name(&self) -> &'static str {
         match self {
             BuiltinType::Time(name) => name,

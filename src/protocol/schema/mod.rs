@@ -30,13 +30,11 @@ enum Root {
 
 impl Schema {
     /// The schema of a built-in kind, or of a request body such as Scale or DeleteOptions.
-    #[must_use]
     pub fn built_in(api_version: &str, kind: &str) -> Option<Schema> {
         built_in_type(api_version, kind).map(|ty| Schema(Root::BuiltIn(ty)))
     }
 
     /// The schema of one version of a CustomResourceDefinition; without one, any field is allowed.
-    #[must_use]
     pub fn custom(open_api_v3_schema: Option<&Value>) -> Schema {
         let open = || json!({"type": "object", "x-kubernetes-preserve-unknown-fields": true});
         let schema =
@@ -45,7 +43,6 @@ impl Schema {
     }
 
     /// Whether this is a custom kind's schema. Custom kinds do not support strategic merge patches.
-    #[must_use]
     pub fn is_custom(&self) -> bool {
         matches!(self.0, Root::Custom(_))
     }

@@ -18,7 +18,6 @@ const WIDTH: usize = 80;
 const MAX_SIMPLE_KEY_LEN: usize = 128;
 
 /// Prints one document, with a final newline.
-#[must_use]
 pub fn to_string(value: &Value) -> String {
     let mut writer = YamlWriter { text: String::new(), column: 0, is_indentation: true };
     writer.write_node(value, None, false);

@@ -70,7 +70,6 @@ fn is_alive(sim: &Sim<Cluster>, slot: Slot) -> bool {
 
 impl PreparedWrite {
     /// The object to create or update. For an update, only its kind and name are set.
-    #[must_use]
     pub fn object(&self) -> Option<&Object> {
         self.write.calls.iter().find_map(|call| {
             if let ApiCall::Create { object } | ApiCall::Update { object, .. } = &call.call {

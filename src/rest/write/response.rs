@@ -123,7 +123,6 @@ impl CompletedWrite {
     }
 
     /// The error message, if the write failed.
-    #[must_use]
     pub fn error(&self) -> Option<String> {
         match &self.0 {
             WriteCompletion::ConnectionRefused => Some("connection refused".to_owned()),
@@ -139,7 +138,6 @@ impl CompletedWrite {
     }
 
     /// The response, with `time_offset` added to its timestamps; none when the connection was refused.
-    #[must_use]
     pub fn response(&self, time_offset: i64) -> Option<Response> {
         match &self.0 {
             WriteCompletion::ConnectionRefused => None,

@@ -24,7 +24,6 @@ pub struct UserAction {
 
 impl UserAction {
     /// Creates an action without objects.
-    #[must_use]
     pub fn new(action: Action, words: impl Into<String>) -> Self {
         UserAction { words: words.into(), action, objects: Vec::new() }
     }
@@ -43,13 +42,11 @@ pub struct UserActions {
 
 impl UserActions {
     /// The number of actions.
-    #[must_use]
     pub fn len(&self) -> usize {
         self.list.len()
     }
 
     /// Whether there are no actions.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.list.is_empty()
     }
@@ -94,7 +91,6 @@ impl UserActions {
 
     /// Appends the actions to a scenario's steps, in time order. Returns `None` if the text is not a
     /// scenario.
-    #[must_use]
     pub fn written_into(&self, scenario: &str) -> Option<String> {
         let mut all: Vec<(SimTime, &UserAction)> = self.iter().collect();
         all.sort_by_key(|(at, _)| *at);

@@ -28,7 +28,6 @@ use crate::wire::ingress_routing_table::Url;
 use crate::wire::node_machine_messages::AppModelOverrides;
 
 /// Builds the cluster specification for a plan.
-#[must_use]
 pub fn build_cluster_spec(plan: &Plan) -> ClusterSpec {
     let cluster = &plan.cluster;
     let images =

@@ -70,7 +70,6 @@ pub fn record(run: &mut Run) -> Vec<Checkpoint> {
 }
 
 /// Takes a checkpoint at the current time.
-#[must_use]
 pub fn checkpoint(run: &Run) -> Checkpoint {
     Checkpoint {
         t_ns: run.now().as_nanos(),
@@ -80,7 +79,6 @@ pub fn checkpoint(run: &Run) -> Checkpoint {
 }
 
 /// The first difference between a recording and its replay.
-#[must_use]
 pub fn first_difference(recorded: &[Checkpoint], found: &[Checkpoint]) -> Option<DigestDivergence> {
     let mut after_ns = 0;
     for (old, new) in recorded.iter().zip(found) {

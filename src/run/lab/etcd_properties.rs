@@ -34,19 +34,16 @@ impl Run {
     }
 
     /// The properties of etcd that broke so far, in order.
-    #[must_use]
     pub fn broken_properties(&self) -> &[BrokenProperty] {
         self.etcd_checks().map_or(&[], EtcdChecks::violations)
     }
 
     /// The rare situations of etcd that the run has reached so far.
-    #[must_use]
     pub fn reached_situations(&self) -> Vec<Situation> {
         self.etcd_checks().into_iter().flat_map(EtcdChecks::reached_situations).collect()
     }
 
     /// How steady etcd's leadership was since a moment; none if etcd's properties are not checked.
-    #[must_use]
     pub fn leader_stability(&self, from: SimTime) -> Option<LeaderStability> {
         let (campaigns, elections) = self.etcd_checks()?.elections_since(from);
         let periods = self.seen()?.metrics.leaderless_until(self.now());
@@ -179,7 +176,6 @@ pub(super) fn evaluate_state(state: EtcdState, observation: &Observation) -> Eva
 }
 
 /// Describes the evidence for a violated property.
-#[must_use]
 pub fn describe_violation(broken: &BrokenProperty, lang: Lang) -> String {
     macro_rules! by_name {
         ($($name:ident)+) => { match broken.evidence { $(Evidence::$name => ViolationDetail::$name,)+ } };

@@ -130,7 +130,6 @@ impl MissingReference {
 
 impl UnhealthyReason {
     /// Whether this is a failure, rather than a warning about something that may be intentional.
-    #[must_use]
     pub fn is_fault(&self) -> bool {
         match self {
             UnhealthyReason::NoNode | UnhealthyReason::NotScaling(_) => false,
@@ -157,7 +156,6 @@ impl UnhealthyReason {
 /// The unhealthy objects at the end of a run, keyed by top-level owner.
 ///
 /// In a plan with steps, a container may have been killed once on purpose, so only a second restart counts.
-#[must_use]
 pub fn unhealthy_objects(run: &Run) -> OrderedMap<(Kind, ObjectKey), UnhealthyReason> {
     unhealthy_and_exempt(run).0
 }

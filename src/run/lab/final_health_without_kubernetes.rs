@@ -33,7 +33,6 @@ pub enum HostFailure {
 }
 
 /// All host and client failures. Empty in a run with Kubernetes.
-#[must_use]
 pub fn host_failures(run: &Run) -> Vec<HostFailure> {
     if run.plan().by_hand.is_none() {
         return Vec::new();
@@ -68,7 +67,6 @@ pub struct HostContainers {
 }
 
 /// The state of the containers on a machine without Kubernetes.
-#[must_use]
 pub fn host_containers(run: &Run, machine: &str) -> HostContainers {
     let (sim, now) = (run.sim(), run.now());
     let containers = run.plan().by_hand.iter().flat_map(|plan| &plan.containers);

@@ -29,7 +29,6 @@ pub enum ForkChange {
 
 impl ForkChange {
     /// Whether the fork must be replayed from the start, as a flag or seed cannot change mid-run.
-    #[must_use]
     pub fn begins_anew(&self) -> bool {
         match self {
             ForkChange::Setting(..)

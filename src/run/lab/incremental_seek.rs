@@ -124,7 +124,6 @@ impl TimelinePreview {
     }
 
     /// The run at the preview's current position.
-    #[must_use]
     pub fn run(&self) -> &Run {
         &self.run
     }
@@ -225,7 +224,6 @@ impl Timeline {
     }
 
     /// Starts a search for the first (if `first`) or last moment at which `predicate` becomes true.
-    #[must_use]
     pub fn begin_search(&self, predicate: &Predicate, first: bool) -> PredicateSearch {
         let (predicate, origin) = (predicate.clone(), self.cursor());
         let (started, held, last_change, found, target) = (false, false, None, None, None);
@@ -263,7 +261,6 @@ impl Timeline {
     }
 
     /// Starts a preview of time `to` from the nearest earlier known state.
-    #[must_use]
     pub fn scout(&self, to: SimTime) -> TimelinePreview {
         let to = to.min(self.end());
         let is_usable = |run: &&Run| run.now() <= to;

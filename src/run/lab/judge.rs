@@ -31,7 +31,6 @@ pub enum ExpectationOutcome {
 
 impl ExpectationOutcome {
     /// Whether the expectation was violated.
-    #[must_use]
     pub const fn is_broken(&self) -> bool {
         matches!(self, ExpectationOutcome::Broken(_))
     }
@@ -124,7 +123,6 @@ impl DependencyIndex {
 
 impl ExpectationEvaluator {
     /// Creates an evaluator for these expectations.
-    #[must_use]
     pub fn new(expectations: impl IntoIterator<Item = Expectation>) -> Self {
         let cases: Vec<ExpectationState> =
             expectations.into_iter().map(ExpectationState::new).collect();
@@ -141,7 +139,6 @@ impl ExpectationEvaluator {
 
     /// Whether there are new changes or window boundaries to process at `now`.
     #[inline]
-    #[must_use]
     pub fn is_due(&self, now: SimTime, observation: &Observation) -> bool {
         !self.cases.is_empty()
             && (self.position != observation.journal().position() || self.next_edge <= now)
@@ -193,7 +190,6 @@ impl ExpectationEvaluator {
     }
 
     /// The outcome of every expectation if the run ended at `end`.
-    #[must_use]
     pub fn verdict(&self, end: SimTime, observation: &Observation) -> Vec<ExpectationOutcome> {
         let mut judge = self.clone();
         judge.look(end, observation);

@@ -30,19 +30,16 @@ pub struct Journal {
 
 impl Journal {
     /// The actions.
-    #[must_use]
     pub fn entries(&self) -> &[Entry] {
         &self.entries
     }
 
     /// Whether there is an action at this time.
-    #[must_use]
     pub fn holds(&self, at: SimTime) -> bool {
         self.entries.iter().any(|entry| entry.at == at)
     }
 
     /// Appends the actions to a scenario's steps. Returns `None` if the text is not a scenario.
-    #[must_use]
     pub fn written_into(&self, scenario: &str) -> Option<String> {
         let step =
             |entry: &Entry| format!("(at: \"{}ns\", do: {})", entry.at.as_nanos(), entry.words);
@@ -53,7 +50,6 @@ impl Journal {
 impl Timeline {
     /// The former name and form of [`Timeline::actions`].
     #[doc(hidden)]
-    #[must_use]
     pub fn journal(&self) -> Journal {
         let all = self.actions().iter();
         let mut entries: Vec<Entry> =

@@ -33,7 +33,6 @@ pub struct OperatingCost {
 
 impl OperatingCost {
     /// Computes the cost up to `now`.
-    #[must_use]
     pub fn of(observation: &Observation, now: SimTime) -> OperatingCost {
         let (served, lost) = observation.metrics.all_requests();
         let databases = observation.disks.databases();

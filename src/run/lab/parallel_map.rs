@@ -13,7 +13,6 @@ thread_local! {
 /// The seed of a sweep that this thread is running, for a panic hook: a release build does not
 /// unwind, so no caller could add the seed afterwards.
 #[doc(hidden)]
-#[must_use]
 pub fn running_seed() -> Option<u64> {
     SEED.get()
 }

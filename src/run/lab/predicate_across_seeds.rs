@@ -47,7 +47,6 @@ struct SeedRun {
 
 impl RunsBySeed {
     /// Starts evaluating `predicate` for each seed, using the plan and user actions of `run`.
-    #[must_use]
     pub fn begin(run: &Run, predicate: &Predicate, seeds: RangeInclusive<u64>) -> RunsBySeed {
         let (plan, actions) = (run.plan().clone(), run.actions().clone());
         let (predicate, waiting) = (predicate.clone(), seeds.collect());

@@ -36,7 +36,6 @@ use short_labels::label;
 pub(super) type Evaluation = (bool, String);
 
 /// Returns whether `predicate` holds, with a short description of the observed value.
-#[must_use]
 pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String) {
     let model = &observation.model;
     match predicate {
@@ -146,7 +145,6 @@ fn check_encrypted(target: &ObjectRef, model: &CommittedState) -> (bool, String)
 }
 
 /// The current RBAC policy.
-#[must_use]
 pub fn policy_of(model: &CommittedState) -> RbacPolicy {
     let kinds = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
     RbacPolicy::stored(kinds.into_iter().flat_map(|kind| model.all(kind)))
@@ -154,7 +152,6 @@ pub fn policy_of(model: &CommittedState) -> RbacPolicy {
 
 /// Parses an RBAC target: a resource (`pods/log`, `deployments.apps`, `deployments`) or a non-resource URL
 /// (`/healthz`).
-#[must_use]
 pub fn rule_target(text: &str) -> RequestTarget<'_> {
     if text.starts_with('/') {
         return RequestTarget::Url(text);
@@ -171,7 +168,6 @@ pub fn rule_target(text: &str) -> RequestTarget<'_> {
 /// Checks an RBAC permission, answering `yes` or `no` like `kubectl auth can-i`.
 ///
 /// Source of the groups: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
-#[must_use]
 pub fn can(spec: &AccessCheck, model: &CommittedState) -> (bool, String) {
     const MASTERS: &str = "system:masters";
     let mut groups: Vec<Str> = spec.groups.iter().map(|group| group.as_str().into()).collect();
@@ -216,7 +212,6 @@ fn who_can(spec: &WhoCan, model: &CommittedState) -> (bool, String) {
 }
 
 /// Whether an Event matches a filter.
-#[must_use]
 pub fn event_matches(filter: &EventFilter, event: &crate::api::Event) -> bool {
     let about = &event.involved_object;
     filter.reason.as_ref().is_none_or(|reason| event.reason == reason.value)

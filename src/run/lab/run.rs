@@ -113,7 +113,6 @@ pub struct RunReport {
 
 impl RunReport {
     /// Whether the verdict is [`VerdictStatus::Passed`].
-    #[must_use]
     pub fn passed(&self) -> bool {
         self.verdict.status == VerdictStatus::Passed
     }
@@ -187,31 +186,26 @@ impl Run {
     }
 
     /// The plan.
-    #[must_use]
     pub fn plan(&self) -> &Arc<Plan> {
         &self.plan
     }
 
     /// The user actions performed in addition to the plan.
-    #[must_use]
     pub fn actions(&self) -> &UserActions {
         &self.actions
     }
 
     /// The underlying simulation.
-    #[must_use]
     pub fn sim(&self) -> &Sim<Cluster> {
         &self.sim
     }
 
     /// Whether the cluster is so large that only what a verdict needs is observed.
-    #[must_use]
     pub fn is_large(&self) -> bool {
         self.plan.cluster.nodes.len() > LARGE_CLUSTER
     }
 
     /// The recorded observation, or `None` if the run is not observed.
-    #[must_use]
     pub fn seen(&self) -> Option<&Observation> {
         self.observation.as_deref()
     }
@@ -238,13 +232,11 @@ impl Run {
     }
 
     /// The current virtual time.
-    #[must_use]
     pub fn now(&self) -> SimTime {
         self.sim.now()
     }
 
     /// Whether the run has reached the end of the plan or is livelocked.
-    #[must_use]
     pub fn is_over(&self) -> bool {
         self.sim.now() >= self.plan.until || self.sim.standstill().is_some()
     }
@@ -277,7 +269,6 @@ impl Run {
     }
 
     /// The verdict as it would be if the run ended now.
-    #[must_use]
     pub fn report(&self) -> RunReport {
         if !self.is_over() {
             return self.make_report();
@@ -287,7 +278,6 @@ impl Run {
 
     /// The outcome of each expectation if the run ended now. Cheaper than a full report.
     #[doc(hidden)]
-    #[must_use]
     pub fn outcomes(&self) -> Vec<ExpectationOutcome> {
         let Some(observation) = self.seen() else { return Vec::new() };
         let mut outcomes = self.judge.verdict(self.sim.now(), observation);
@@ -299,7 +289,6 @@ impl Run {
 
     /// How often an expectation was evaluated so far.
     #[doc(hidden)]
-    #[must_use]
     pub fn evaluations(&self) -> u64 {
         self.judge.evaluations()
     }
@@ -334,13 +323,11 @@ impl Run {
     }
 
     /// Steps since the beginning: agenda entries and deliveries.
-    #[must_use]
     pub fn steps(&self) -> u64 {
         self.steps
     }
 
     /// Bookmarks that were reached, by their number.
-    #[must_use]
     pub fn bookmarks(&self) -> &OrderedMap<usize, SimTime> {
         &self.bookmarks
     }

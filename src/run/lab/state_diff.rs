@@ -52,7 +52,6 @@ const IGNORED_KINDS: &[Kind] = &[Kind::Event, Kind::Lease];
 type ObjectPair<'o> = (Option<&'o Object>, Option<&'o Object>);
 
 /// The objects that differ between two states, sorted by kind and name.
-#[must_use]
 pub fn compare(first: &Observation, second: &Observation) -> Vec<ObjectDifference> {
     let mut all: OrderedMap<(Kind, ObjectKey), ObjectPair<'_>> = OrderedMap::new();
     for kind in Kind::ALL.iter().filter(|kind| !IGNORED_KINDS.contains(kind)) {
@@ -87,7 +86,6 @@ pub fn compare(first: &Observation, second: &Observation) -> Vec<ObjectDifferenc
 }
 
 /// The fields in which two objects differ: path, first value, second value.
-#[must_use]
 pub fn differing_fields(old: &Object, new: &Object) -> Vec<(String, String, String)> {
     let as_json = |object: &Object| serde_json::to_value(object).unwrap_or(Value::Null);
     let mut diffs = Vec::new();

@@ -119,7 +119,6 @@ impl Sample {
     }
 
     /// Whether the verdict is [`VerdictStatus::Failed`].
-    #[must_use]
     pub fn failed(&self) -> bool {
         self.verdict.status == VerdictStatus::Failed
     }
@@ -127,14 +126,12 @@ impl Sample {
 
 impl SweepResult {
     /// All values of the measure at `index`, in seed order.
-    #[must_use]
     pub fn values(&self, index: usize) -> Vec<u64> {
         let values_of = |sample: &Sample| sample.values.get(index).cloned().unwrap_or_default();
         self.samples.iter().flat_map(values_of).collect()
     }
 
     /// The worst status of any seed.
-    #[must_use]
     pub fn status(&self) -> VerdictStatus {
         self.samples
             .iter()
@@ -150,7 +147,6 @@ impl SweepResult {
 }
 
 /// Computes summary statistics, or `None` for empty input.
-#[must_use]
 pub fn quantiles(values: &[u64]) -> Option<DistributionSummary> {
     let mut sorted = values.to_vec();
     sorted.sort_unstable();

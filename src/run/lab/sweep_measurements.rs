@@ -115,14 +115,12 @@ pub const MEASURES: &[SweepMeasure] = &[
 ];
 
 /// The quantity called `name`.
-#[must_use]
 pub fn measure(name: &str) -> Option<&'static SweepMeasure> {
     MEASURES.iter().find(|measure| measure.name == name)
 }
 
 impl SweepMeasure {
     /// Extracts this measure's values from a run.
-    #[must_use]
     pub fn of(&self, run: &Run) -> Vec<u64> {
         (self.extract)(run)
     }

@@ -63,7 +63,6 @@ pub struct TimeMarker {
 
 impl TimeMarker {
     /// Whether the mark has this name in either language.
-    #[must_use]
     pub fn is_called(&self, name: &str) -> bool {
         self.name == name || !name.is_empty() && self.alias == name
     }
@@ -94,43 +93,36 @@ impl Timeline {
     }
 
     /// The run at the cursor.
-    #[must_use]
     pub fn run(&self) -> &Run {
         &self.cursor
     }
 
     /// The run at the furthest simulated state.
-    #[must_use]
     pub fn known(&self) -> &Run {
         self.frontier.as_deref().unwrap_or(&self.cursor)
     }
 
     /// The cursor position.
-    #[must_use]
     pub fn cursor(&self) -> TimelinePosition {
         position_of(&self.cursor)
     }
 
     /// The furthest simulated position.
-    #[must_use]
     pub fn frontier(&self) -> TimelinePosition {
         position_of(self.known())
     }
 
     /// How many checkpoints are kept.
-    #[must_use]
     pub fn checkpoints(&self) -> usize {
         self.checkpoints.len()
     }
 
     /// When the plan ends.
-    #[must_use]
     pub fn end(&self) -> SimTime {
         self.cursor.plan().until
     }
 
     /// Whether everything up to the plan's end was played.
-    #[must_use]
     pub fn is_explored(&self) -> bool {
         self.known().is_over()
     }
@@ -275,7 +267,6 @@ impl Timeline {
     }
 
     /// Every mark, in the order of time.
-    #[must_use]
     pub fn marks(&self) -> Vec<TimeMarker> {
         let plan = self.known().plan();
         let mut marks: Vec<TimeMarker> = Vec::new();
@@ -355,7 +346,6 @@ impl Timeline {
     }
 
     /// The user actions.
-    #[must_use]
     pub fn actions(&self) -> &UserActions {
         self.cursor.actions()
     }

@@ -28,7 +28,6 @@ pub enum DrainStatus {
 }
 
 /// The pending or failed drains. Only the latest drain of each node counts.
-#[must_use]
 pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
     let mut drains: Vec<UnfinishedDrain> = Vec::new();
     let mut refused: OrderedSet<&ObjectKey> = OrderedSet::new();

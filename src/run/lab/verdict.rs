@@ -42,7 +42,6 @@ pub enum VerdictStatus {
 
 impl VerdictStatus {
     /// `passed`, `inconclusive` or `failed`.
-    #[must_use]
     pub const fn word(self) -> &'static str {
         match self {
             VerdictStatus::Passed => "passed",
@@ -111,7 +110,6 @@ pub struct Verdict {
 
 impl Verdict {
     /// The status of the expectation at index `number`.
-    #[must_use]
     pub fn expectation(&self, number: usize) -> VerdictStatus {
         let is_earlier = |reason: &VerdictReason| matches!(reason.cause, VerdictCause::Expectation(n) if n < number);
         let found = self.reasons.get(self.reasons.partition_point(is_earlier));
@@ -128,7 +126,6 @@ impl Verdict {
     }
 
     /// Whether an invariant of the engine was violated.
-    #[must_use]
     pub fn found_a_bug(&self) -> bool {
         self.reasons.iter().any(|reason| matches!(reason.cause, VerdictCause::Invariant(_)))
     }

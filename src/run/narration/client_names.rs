@@ -17,14 +17,12 @@ const NAMES: [(&str, &str); 9] = [
 ];
 
 /// The display name of a client in `lang`.
-#[must_use]
 pub fn client_name(lang: Lang, name: &str) -> &str {
     let english = NAMES.iter().find(|(turkish, _)| lang == Lang::En && *turkish == name);
     english.map_or(name, |(_, english)| english)
 }
 
 /// The display name of a process. Clients are named `client:NAME`.
-#[must_use]
 pub fn process_name(lang: Lang, name: &str) -> String {
     let localize = |client| format!("client:{}", client_name(lang, client));
     name.strip_prefix("client:").map_or_else(|| name.to_owned(), localize)

@@ -35,7 +35,6 @@ pub enum KeyTreeNode<'p> {
 }
 
 /// Keeps the pairs whose key is `folder` or is below it.
-#[must_use]
 pub fn filter_by_folder(mut pairs: Vec<Arc<KeyValue>>, folder: &str) -> Vec<Arc<KeyValue>> {
     let is_inside = |key: &str| {
         key.strip_prefix(folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -47,7 +46,6 @@ pub fn filter_by_folder(mut pairs: Vec<Arc<KeyValue>>, folder: &str) -> Vec<Arc<
 /// The tree below `folder`, folders first. A folder with more than `max` keys stays closed.
 ///
 /// `pairs` must be sorted by key and be below `folder`, which has no trailing slash.
-#[must_use]
 pub fn build_tree<'p>(
     pairs: &'p [Arc<KeyValue>],
     folder: &str,

@@ -20,7 +20,6 @@ pub use crate::aliases::narration_failure_cause::*;
 
 /// Finds the likely cause of a failed expectation: a fault in its object's causal chain or on its node, a
 /// problem of the object itself, or else the last earlier fault.
-#[must_use]
 pub fn nearest_cause(
     expectation: &Expectation,
     (at, about): (SimTime, Option<&(Kind, ObjectKey)>),
@@ -118,7 +117,6 @@ fn is_problem(id: FactId, observation: &Observation) -> bool {
 }
 
 /// Returns the time and description of a fact.
-#[must_use]
 pub fn describe_cause(
     id: FactId,
     observation: &Observation,

@@ -24,7 +24,6 @@ const PODS_MAX: usize = 12;
 pub type PathSection = (String, Vec<(String, String)>);
 
 /// Describes a client's latest requests and the responses per pod.
-#[must_use]
 pub fn sections(
     client: &ClientRequestPaths,
     observation: &Observation,
@@ -45,7 +44,6 @@ pub fn sections(
 }
 
 /// A record as `dig` shows it, without its name.
-#[must_use]
 pub fn record(record: &DnsRecord, ttl: Span) -> String {
     format!("{} IN {} {}", ttl.as_secs(), record.kind, record.data)
 }

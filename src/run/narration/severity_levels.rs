@@ -27,7 +27,6 @@ pub enum LineSeverity {
 
 impl LineSeverity {
     /// The symbol that prefixes the line.
-    #[must_use]
     pub fn sign(self) -> &'static str {
         match self {
             LineSeverity::Good => "●",
@@ -42,13 +41,11 @@ impl LineSeverity {
     }
 
     /// Whether something went wrong.
-    #[must_use]
     pub fn is_trouble(self) -> bool {
         matches!(self, LineSeverity::Warning | LineSeverity::Bad)
     }
 
     /// The localized label, for plain output.
-    #[must_use]
     pub fn word(self, lang: Lang) -> &'static str {
         match self {
             LineSeverity::Good => SymbolLabel::Good,

@@ -12,7 +12,6 @@ const LINES_MAX: usize = 8;
 const LENGTH_MAX: usize = 600;
 
 /// A message with one error in each line, such as that of `kubectl apply`, with its repeats folded.
-#[must_use]
 pub fn fold_similar_lines(message: &str, lang: Lang) -> String {
     // kubectl and the API server put the names of objects in quotes.
     let shape = |line: &str| line.split('"').step_by(2).collect::<String>();
@@ -39,7 +38,6 @@ pub fn fold_similar_lines(message: &str, lang: Lang) -> String {
 }
 
 /// Removes the middle of overlong lines, keeping the subject at the start and the cause at the end.
-#[must_use]
 pub fn truncate_lines(text: &str) -> String {
     let truncate = |line: &str| {
         let length = line.chars().count();

@@ -11,7 +11,6 @@ pub use crate::aliases::narration_unfinished_drains::*;
 
 impl UnfinishedDrain {
     /// `drain n1 has not ended: the budget web allows no disruption`.
-    #[must_use]
     pub fn text(&self, lang: Lang) -> String {
         let node = ("node", self.node.as_str());
         match &self.why {

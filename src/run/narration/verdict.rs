@@ -19,7 +19,6 @@ use super::client_names::client_name;
 use super::{expectations, failure_cause, number_format, object_state, observed_values};
 
 /// The first line of a verdict.
-#[must_use]
 pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
     let verdict = &report.verdict;
     let is_unnamed = |cause: &VerdictCause| {
@@ -71,7 +70,6 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
     key.fill(lang, &args.map(|(name, number)| (name, number.to_string())))
 }
 
-#[must_use]
 pub fn status_label(status: VerdictStatus, lang: Lang) -> &'static str {
     match status {
         VerdictStatus::Passed => VerdictStatusText::Passed,
@@ -82,7 +80,6 @@ pub fn status_label(status: VerdictStatus, lang: Lang) -> &'static str {
 }
 
 /// One line per reason other than expectations. Repeats are folded unless `in_full`.
-#[must_use]
 pub fn reason_lines(
     run: &Run,
     report: &RunReport,
@@ -123,7 +120,6 @@ pub fn reason_lines(
 }
 
 /// The most informative reason: the first with the verdict's status.
-#[must_use]
 pub fn main_reason(run: &Run, report: &RunReport, lang: Lang) -> Option<String> {
     let verdict = &report.verdict;
     // An expectation is inconclusive only because of a later reason.
@@ -136,7 +132,6 @@ pub fn main_reason(run: &Run, report: &RunReport, lang: Lang) -> Option<String> 
     Some(describe_cause(&first.cause, run, report, lang))
 }
 
-#[must_use]
 pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang: Lang) -> String {
     match cause {
         VerdictCause::Expectation(number) => {
@@ -206,7 +201,6 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
 }
 
 /// Describes a violated etcd property with its time and evidence.
-#[must_use]
 pub fn describe_broken_property(broken: &BrokenProperty, lang: Lang) -> String {
     let args = [
         ("property", broken.property.name().to_owned()),
@@ -218,7 +212,6 @@ pub fn describe_broken_property(broken: &BrokenProperty, lang: Lang) -> String {
     EtcdRunMessage::Excused.fill(lang, &[("broken", text.as_str()), ("excuse", exemption)])
 }
 
-#[must_use]
 pub fn describe_failure(failure: &CommandFailure, run: &Run, lang: Lang) -> String {
     match failure {
         CommandFailure::Answer(detail) => detail.clone(),
@@ -231,7 +224,6 @@ pub fn describe_failure(failure: &CommandFailure, run: &Run, lang: Lang) -> Stri
     }
 }
 
-#[must_use]
 pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
     match assumption {
         Assumption::ExternalStorageExists => {
@@ -249,13 +241,11 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
     }
 }
 
-#[must_use]
 pub fn describe_caveat(caveat: &Caveat, lang: Lang) -> String {
     describe_caveat_for(&caveat.object, caveat, lang)
 }
 
 /// Why the expectation at index `number` is inconclusive, if it is.
-#[must_use]
 pub fn inconclusive_reason(
     number: usize,
     run: &Run,

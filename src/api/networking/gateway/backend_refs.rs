@@ -25,7 +25,6 @@ pub enum BackendRefError {
 
 impl BackendRefError {
     /// The reason of the condition `ResolvedRefs`.
-    #[must_use]
     pub const fn reason(self) -> &'static str {
         match self {
             BackendRefError::RefNotPermitted => "RefNotPermitted",
@@ -57,13 +56,11 @@ struct GrantPeer {
 
 impl ReferenceGrantSpec {
     /// Parses a stored ReferenceGrant. Returns `None` if it is malformed.
-    #[must_use]
     pub fn of(grant: &Unstructured) -> Option<Self> {
         parse_spec(grant)
     }
 
     /// Whether HTTPRoutes in `route_ns` may reference a Service in the grant's namespace.
-    #[must_use]
     pub fn allows(&self, route_ns: &str, service: &str) -> bool {
         let is_from = |peer: &GrantPeer| {
             peer.group == GROUP && peer.kind == "HTTPRoute" && peer.namespace == route_ns
@@ -78,20 +75,17 @@ impl ReferenceGrantSpec {
 
 impl HttpBackendRef {
     /// Returns the key of the Service. Its namespace defaults to `route_ns`.
-    #[must_use]
     pub fn service(&self, route_ns: &Str) -> ObjectKey {
         let namespace = self.namespace.clone().unwrap_or_else(|| route_ns.clone());
         ObjectKey::new(namespace, self.name.clone())
     }
 
     /// Whether the backend refers to a Service.
-    #[must_use]
     pub fn is_service(&self) -> bool {
         self.group.is_empty() && self.kind == "Service"
     }
 
     /// Returns the backend's port, or 0 if unset.
-    #[must_use]
     pub fn port(&self) -> i32 {
         self.port.unwrap_or_default()
     }
@@ -101,7 +95,6 @@ impl HttpBackendRef {
 /// ReferenceGrant.
 ///
 /// Simplified: the port's `appProtocol` is ignored.
-#[must_use]
 pub fn backend_ref_error(
     (route_ns, backend): (&Str, &HttpBackendRef),
     granted: impl FnOnce(&ObjectKey) -> bool,

@@ -190,7 +190,6 @@ pub struct Parent {
 
 impl Parent {
     /// Returns the key of the Gateway, or `None` for another kind. The namespace defaults to `route_ns`.
-    #[must_use]
     pub fn gateway(&self, route_ns: &Str) -> Option<ObjectKey> {
         let is_gateway = self.group == GROUP && self.kind == "Gateway";
         let namespace = self.namespace.clone().unwrap_or_else(|| route_ns.clone());
@@ -266,7 +265,6 @@ fn parse_spec<T: DeserializeOwned>(object: &Unstructured) -> Option<T> {
 }
 
 /// Returns the error message if a field of the spec has the wrong type.
-#[must_use]
 pub fn spec_parse_error(object: &Unstructured) -> Option<String> {
     fn parse_error<'v, T: Deserialize<'v>>(spec: &'v Value) -> Option<String> {
         json_deserializer::read::<T>(spec).err().map(|error| error.to_string())
@@ -282,7 +280,6 @@ pub fn spec_parse_error(object: &Unstructured) -> Option<String> {
 
 impl GatewayRules {
     /// Parses a stored Gateway. Returns `None` if it is malformed.
-    #[must_use]
     pub fn of(gateway: &Unstructured) -> Option<Self> {
         let GatewaySpec { gateway_class_name: class, listeners } = parse_spec(gateway)?;
         Some(GatewayRules { key: gateway.metadata.key(), class, listeners })
@@ -291,7 +288,6 @@ impl GatewayRules {
 
 impl RouteRules {
     /// Parses a stored HTTPRoute. Returns `None` if it is malformed.
-    #[must_use]
     pub fn of(route: &Unstructured) -> Option<Self> {
         let RouteSpec { parent_refs: parents, hostnames, rules } = parse_spec(route)?;
         let (key, since) = (route.metadata.key(), route.metadata.creation_timestamp);
@@ -302,13 +298,11 @@ impl RouteRules {
 
 impl HttpRouteRule {
     /// Whether the rule redirects instead of forwarding to a backend.
-    #[must_use]
     pub fn redirects(&self) -> bool {
         self.filters.iter().any(|filter| filter.kind == "RequestRedirect")
     }
 
     /// Picks a backend by weight. Returns `None` unless `offset` is less than the total weight.
-    #[must_use]
     pub fn backend_at(&self, mut offset: u64) -> Option<&HttpBackendRef> {
         self.backend_refs.iter().find(|backend| {
             let matches = offset < backend.weight;
@@ -323,7 +317,6 @@ impl HttpRouteRule {
     }
 
     /// Returns the weight offset of the first matching backend with a nonzero weight.
-    #[must_use]
     pub fn place_of(&self, matches: impl Fn(&HttpBackendRef) -> bool) -> Option<u64> {
         let mut offset = 0;
         for backend in &self.backend_refs {
@@ -336,7 +329,6 @@ impl HttpRouteRule {
     }
 
     /// The sum of the weights of all backends.
-    #[must_use]
     pub fn weight(&self) -> u64 {
         self.backend_refs.iter().map(|backend| backend.weight).sum()
     }

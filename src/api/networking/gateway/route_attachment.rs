@@ -19,7 +19,6 @@ pub enum AttachmentError {
 
 impl AttachmentError {
     /// The reason of the condition `Accepted`.
-    #[must_use]
     pub const fn reason(self) -> &'static str {
         match self {
             AttachmentError::NoMatchingParent => "NoMatchingParent",

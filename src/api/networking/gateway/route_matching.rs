@@ -150,7 +150,6 @@ impl HttpRouteMatch {
 
 impl super::RouteRules {
     /// Whether the route's hostnames match `host`.
-    #[must_use]
     pub fn is_for(&self, host: &str) -> bool {
         let mut hostnames = self.hostnames.iter();
         self.hostnames.is_empty() || hostnames.any(|pattern| host_score(pattern, host).is_some())
@@ -159,7 +158,6 @@ impl super::RouteRules {
 
 impl super::HttpRouteRule {
     /// Returns the rule's best score for a request on one of `hosts`, or `None` if it does not match.
-    #[must_use]
     pub fn fits(&self, hosts: &[Str], request: &RouteRequest<'_>) -> Option<MatchScore> {
         let host = hosts.iter().filter_map(|pattern| host_score(pattern, request.host)).max()?;
         let match_all = [HttpRouteMatch::default()];
@@ -169,7 +167,6 @@ impl super::HttpRouteRule {
     }
 
     /// Returns the path of the first match, for display.
-    #[must_use]
     pub fn path(&self) -> &str {
         self.matches.first().map_or("/", |entry| entry.path.value.as_str())
     }

@@ -32,7 +32,6 @@ const MIN_STARTUP_DIFFERENCE: Span = Span::secs(1);
 /// Compares the outcomes of two branches, the older one first, as far as both are simulated.
 ///
 /// Mark names are shown in `lang`.
-#[must_use]
 pub fn branch_comparison_page(
     branches: [(&Timeline, String); 2],
     now: SimTime,

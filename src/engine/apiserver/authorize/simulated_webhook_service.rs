@@ -26,7 +26,6 @@ pub struct WebhookService {
 
 impl WebhookService {
     /// Creates the service, or returns `None` if the configuration has no `Webhook` authorizer.
-    #[must_use]
     pub fn of(config: &Config) -> Option<Self> {
         let access = &config.access;
         let is_enabled = access.authorization_mode.0.iter().any(|mode| mode == WEBHOOK);

@@ -17,12 +17,10 @@ pub struct FakeStore {
 }
 
 impl FakeStore {
-    #[must_use]
     pub const fn revision(&self) -> u64 {
         self.revision
     }
 
-    #[must_use]
     pub fn get(&self, kind: Kind, key: &ObjectKey) -> Option<&Object> {
         self.objects.get(&(kind, key.clone()))
     }
@@ -65,7 +63,6 @@ impl FakeStore {
     }
 
     /// The changes after revision `from`, or `None` if they were compacted.
-    #[must_use]
     pub fn changes_since(&self, from: u64) -> Option<&[(u64, WatchChange)]> {
         let first = self.history.partition_point(|(revision, _)| *revision <= from);
         (from >= self.compacted).then(|| &self.history[first..])

@@ -76,13 +76,11 @@ impl<C: TestComponent> ClientHarness<C> {
     }
 
     /// The slot of a server.
-    #[must_use]
     pub fn server(index: usize) -> Slot {
         Slot(u32::try_from(1 + index).unwrap())
     }
 
     /// The slot of a component.
-    #[must_use]
     pub fn component(&self, index: usize) -> Slot {
         Slot(u32::try_from(1 + self.servers.len() + index).unwrap())
     }

@@ -66,7 +66,6 @@ pub(super) const SETTINGS: &[Setting<Config>] = &[setting!(
 const DNS_IP_OFFSET: u32 = 10;
 
 /// The top-level `kube-system` objects, as defined by their manifests.
-#[must_use]
 pub fn kube_system(version: KubernetesVersion) -> Vec<Object> {
     vec![
         objects::kube_proxy(version).into(),

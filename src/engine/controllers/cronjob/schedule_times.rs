@@ -71,7 +71,6 @@ pub fn due_schedules(
 }
 
 /// The next start after now.
-#[must_use]
 pub fn next_schedule_time(
     schedule: &Schedule,
     since: UnixSeconds,

@@ -390,7 +390,6 @@ fn finished_condition(job: &Job) -> Option<&Str> {
 }
 
 /// Orders by start time, then by name. Jobs that have not started sort last.
-#[must_use]
 pub fn compare_by_start_time(a: &Job, b: &Job) -> Ordering {
     let start = |job: &Job| (job.status.start_time.is_none(), job.status.start_time);
     start(a).cmp(&start(b)).then_with(|| a.metadata.name.cmp(&b.metadata.name))

@@ -53,7 +53,6 @@ pub struct EligibilityResult {
 
 impl NodeEligibility {
     /// Extracts the node requirements from the pod template.
-    #[must_use]
     pub fn of(template: &PodSpec) -> Self {
         NodeEligibility {
             node_name: template.node_name.clone(),
@@ -63,7 +62,6 @@ impl NodeEligibility {
     }
 
     /// Evaluates the requirements against `node`.
-    #[must_use]
     pub fn verdict(&self, node: &Node) -> EligibilityResult {
         let (name, labels) = (&node.metadata.name, &node.metadata.labels);
         let name_matches = self.node_name.is_empty() || self.node_name == *name;
@@ -86,7 +84,6 @@ impl NodeEligibility {
     }
 
     /// Whether a node update changes the node's eligibility.
-    #[must_use]
     pub fn is_affected(&self, old: &Node, new: &Node) -> bool {
         (old.metadata.labels != new.metadata.labels || old.spec.taints != new.spec.taints)
             && self.verdict(old) != self.verdict(new)
@@ -139,7 +136,6 @@ pub struct DaemonPodBuilder(Pod);
 
 impl DaemonPodBuilder {
     /// `hash` is the hash of the current revision.
-    #[must_use]
     pub fn new(set: &DaemonSet, hash: &Str) -> Self {
         let template = &set.spec.template;
         let mut labels = template.metadata.labels.with(LABEL_REVISION, hash.clone());
@@ -160,7 +156,6 @@ impl DaemonPodBuilder {
     }
 
     /// Builds a pod that is pinned to `node` by node affinity.
-    #[must_use]
     pub fn pod_for(&self, node: &Str) -> Pod {
         let mut pod = self.0.clone();
         let by_name = LabelRequirement {
@@ -179,7 +174,6 @@ impl DaemonPodBuilder {
 }
 
 /// The node that the pod is bound to, or pinned to by node affinity.
-#[must_use]
 pub fn target_node(pod: &Pod) -> Option<&Str> {
     if !pod.spec.node_name.is_empty() {
         return Some(&pod.spec.node_name);

@@ -131,7 +131,6 @@ impl<'a> DaemonSetSnapshot<'a> {
     }
 
     /// Plans one pod on every eligible node and none elsewhere.
-    #[must_use]
     pub fn manage(&self) -> DaemonPodChanges {
         let mut changes = DaemonPodChanges::default();
         let surges = self.allows_surge();
@@ -212,7 +211,6 @@ impl<'a> DaemonSetSnapshot<'a> {
     }
 
     /// The next step of a rolling update.
-    #[must_use]
     pub fn update(&self) -> DaemonPodChanges {
         if self.pods.iter().all(|(_, pod)| self.is_new(pod)) {
             return DaemonPodChanges::default();
@@ -275,7 +273,6 @@ impl<'a> DaemonSetSnapshot<'a> {
     }
 
     /// Computes the status from all nodes.
-    #[must_use]
     pub fn status(&self, collisions: i32, generation_observed: bool) -> DaemonSetStatus {
         let mut sum = NodeCounts::default();
         for (_, eligible, pods) in self.nodes_with_pods() {
@@ -323,7 +320,6 @@ impl<'a> DaemonSetSnapshot<'a> {
     }
 }
 
-#[must_use]
 pub fn has_failed(pod: &Pod) -> bool {
     pod.status.phase == PodPhase::Failed
 }

@@ -27,7 +27,6 @@ pub struct ScaleOperation {
 
 impl ScaleOperation {
     /// Returns `None` if the replica count is unchanged.
-    #[must_use]
     pub fn of(rs: &ReplicaSet, to: i32) -> Option<ScaleOperation> {
         let from = rs.spec.replicas;
         (from != to).then_some(ScaleOperation { uid: rs.metadata.uid, from, to })
@@ -42,7 +41,6 @@ impl ScaleOperation {
 }
 
 /// Whether `spec.replicas` changed since the ReplicaSets were last scaled.
-#[must_use]
 pub fn is_scaling_event(deployment: &Deployment, sets: &[Arc<ReplicaSet>]) -> bool {
     let resized = |rs: &Arc<ReplicaSet>| {
         replicas_annotations(rs).0.is_some_and(|desired| desired != deployment.spec.replicas)
@@ -51,7 +49,6 @@ pub fn is_scaling_event(deployment: &Deployment, sets: &[Arc<ReplicaSet>]) -> bo
 }
 
 /// The scale operations for a Deployment that was scaled or is paused.
-#[must_use]
 pub fn scale(
     deployment: &Deployment,
     new_rs: Option<&Arc<ReplicaSet>>,
@@ -71,7 +68,6 @@ pub fn scale(
 }
 
 /// The only active ReplicaSet, or the newest if none is active. `None` if several are active.
-#[must_use]
 pub fn active_or_latest(
     new_rs: Option<&Arc<ReplicaSet>>,
     old: &[Arc<ReplicaSet>],
@@ -87,7 +83,6 @@ pub fn active_or_latest(
 }
 
 /// Whether the new ReplicaSet has all desired replicas available.
-#[must_use]
 pub fn is_saturated(deployment: &Deployment, rs: &ReplicaSet) -> bool {
     let want = deployment.spec.replicas;
     let desired = replicas_annotations(rs).0;
@@ -123,7 +118,6 @@ fn scale_proportionally(
 }
 
 /// One ReplicaSet's share of `to_add`, of which `added` is already distributed.
-#[must_use]
 pub fn replica_set_proportion(
     deployment: &Deployment,
     rs: &ReplicaSet,
@@ -139,7 +133,6 @@ pub fn replica_set_proportion(
 }
 
 /// The replica change that would preserve the ReplicaSet's fraction of the total.
-#[must_use]
 pub fn replica_set_fraction(deployment: &Deployment, rs: &ReplicaSet) -> i32 {
     let size = rs.spec.replicas;
     if deployment.spec.replicas == 0 {

@@ -10,7 +10,6 @@ use super::proportional_scaling::ScaleOperation;
 use super::replica_counts::{actual_replica_count, filter_active};
 
 /// Scales every old ReplicaSet to zero.
-#[must_use]
 pub fn scale_down_old(old: &[Arc<ReplicaSet>]) -> Vec<ScaleOperation> {
     filter_active(old).iter().filter_map(|rs| ScaleOperation::of(rs, 0)).collect()
 }

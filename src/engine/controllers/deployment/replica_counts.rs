@@ -49,19 +49,16 @@ fn fenceposts(deployment: &Deployment) -> (i32, i32) {
     resolve_fenceposts(surge, unavailable, deployment.spec.replicas).unwrap_or((0, 0))
 }
 
-#[must_use]
 pub fn is_rolling_update(deployment: &Deployment) -> bool {
     deployment.spec.strategy.kind == StrategyType::RollingUpdate
 }
 
 /// The number of pods allowed above the replica count during a rollout.
-#[must_use]
 pub fn max_surge(deployment: &Deployment) -> i32 {
     if is_rolling_update(deployment) { fenceposts(deployment).0 } else { 0 }
 }
 
 /// The number of pods that may be unavailable during a rollout, capped at the replica count.
-#[must_use]
 pub fn max_unavailable(deployment: &Deployment) -> i32 {
     if !is_rolling_update(deployment) || deployment.spec.replicas == 0 {
         return 0;
@@ -70,7 +67,6 @@ pub fn max_unavailable(deployment: &Deployment) -> i32 {
 }
 
 /// How many pods must be available during a rollout.
-#[must_use]
 pub fn min_available(deployment: &Deployment) -> i32 {
     if !is_rolling_update(deployment) {
         return 0;
@@ -79,13 +75,11 @@ pub fn min_available(deployment: &Deployment) -> i32 {
 }
 
 /// The replica count plus `maxSurge`.
-#[must_use]
 pub fn max_replicas(deployment: &Deployment) -> i32 {
     deployment.spec.replicas.saturating_add(max_surge(deployment))
 }
 
 /// The replica count currently allowed for the new ReplicaSet. `sets` includes it.
-#[must_use]
 pub fn new_rs_new_replicas(
     deployment: &Deployment,
     sets: &[Arc<ReplicaSet>],
@@ -102,23 +96,19 @@ pub fn new_rs_new_replicas(
 }
 
 /// The sum of `spec.replicas`.
-#[must_use]
 pub fn replica_count(sets: &[Arc<ReplicaSet>]) -> i32 {
     sum_by(sets, |rs| rs.spec.replicas)
 }
 
 /// The sum of `status.replicas`.
-#[must_use]
 pub fn actual_replica_count(sets: &[Arc<ReplicaSet>]) -> i32 {
     sum_by(sets, |rs| rs.status.replicas)
 }
 
-#[must_use]
 pub fn ready_replica_count(sets: &[Arc<ReplicaSet>]) -> i32 {
     sum_by(sets, |rs| rs.status.ready_replicas)
 }
 
-#[must_use]
 pub fn available_replica_count(sets: &[Arc<ReplicaSet>]) -> i32 {
     sum_by(sets, |rs| rs.status.available_replicas)
 }
@@ -128,38 +118,32 @@ fn sum_by(sets: &[Arc<ReplicaSet>], count: impl Fn(&ReplicaSet) -> i32) -> i32 {
 }
 
 /// The ReplicaSets with a nonzero replica count.
-#[must_use]
 pub fn filter_active(sets: &[Arc<ReplicaSet>]) -> Vec<Arc<ReplicaSet>> {
     sets.iter().filter(|rs| rs.spec.replicas > 0).cloned().collect()
 }
 
 /// Oldest first, then by name.
-#[must_use]
 pub fn compare_by_creation(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
     let created = |rs: &ReplicaSet| rs.metadata.creation_timestamp;
     created(a).cmp(&created(b)).then_with(|| a.metadata.name.cmp(&b.metadata.name))
 }
 
 /// Largest first, then oldest first.
-#[must_use]
 pub fn compare_by_size_then_oldest(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
     Reverse(a.spec.replicas).cmp(&Reverse(b.spec.replicas)).then_with(|| compare_by_creation(a, b))
 }
 
 /// Largest first, then newest first.
-#[must_use]
 pub fn compare_by_size_then_newest(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
     Reverse(a.spec.replicas).cmp(&Reverse(b.spec.replicas)).then_with(|| compare_by_creation(b, a))
 }
 
 /// Parses the `desired-replicas` and `max-replicas` annotations.
-#[must_use]
 pub fn replicas_annotations(rs: &ReplicaSet) -> (Option<i32>, Option<i32>) {
     let read = |key: &str| rs.metadata.annotations.get(key).and_then(|text| text.parse().ok());
     (read(&ANNOTATION_DESIRED_REPLICAS), read(&ANNOTATION_MAX_REPLICAS))
 }
 
-#[must_use]
 pub fn replicas_annotations_need_update(rs: &ReplicaSet, desired: i32, max: i32) -> bool {
     replicas_annotations(rs) != (Some(desired), Some(max))
 }

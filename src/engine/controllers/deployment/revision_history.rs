@@ -36,12 +36,10 @@ const NOT_COPIED: [Str; 5] = [
 ];
 
 /// The revision in the annotations; 0 when there is none.
-#[must_use]
 pub fn revision(annotations: &Labels) -> i64 {
     annotations.get(&ANNOTATION_REVISION).and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
-#[must_use]
 pub fn max_revision(sets: &[Arc<ReplicaSet>]) -> i64 {
     sets.iter().map(|rs| revision(&rs.metadata.annotations)).max().unwrap_or(0)
 }
@@ -90,7 +88,6 @@ fn append_revision_history(annotations: &Labels, previous: &str) -> Labels {
 
 /// The old ReplicaSets beyond the history limit, lowest revision first. Skips those that have pods, have a
 /// stale status or are terminating.
-#[must_use]
 pub fn replica_sets_to_prune(
     deployment: &Deployment,
     old: &[Arc<ReplicaSet>],

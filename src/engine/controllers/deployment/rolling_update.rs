@@ -17,7 +17,6 @@ use super::replica_counts::{
 pub use crate::aliases::controllers_deployment_rolling_update::*;
 
 /// The next scale operations of the rollout, in order. Empty if the rollout must wait.
-#[must_use]
 pub fn next_rollout_step(
     deployment: &Deployment,
     new_rs: &Arc<ReplicaSet>,
@@ -31,7 +30,6 @@ pub fn next_rollout_step(
 }
 
 /// Scales the new ReplicaSet if needed.
-#[must_use]
 pub fn reconcile_new(
     deployment: &Deployment,
     sets: &[Arc<ReplicaSet>],
@@ -43,7 +41,6 @@ pub fn reconcile_new(
 }
 
 /// Scales down the active old ReplicaSets. One ReplicaSet may appear in several operations.
-#[must_use]
 pub fn reconcile_old(
     deployment: &Deployment,
     sets: &[Arc<ReplicaSet>],
@@ -74,7 +71,6 @@ pub fn reconcile_old(
 }
 
 /// Removes up to `max_cleanup` unavailable pods from the old ReplicaSets, oldest first.
-#[must_use]
 pub fn cleanup_unhealthy(old: &[Arc<ReplicaSet>], max_cleanup: i32) -> Vec<ScaleOperation> {
     cleanup(old, max_cleanup).steps
 }
@@ -109,7 +105,6 @@ fn cleanup(old: &[Arc<ReplicaSet>], max_cleanup: i32) -> Cleanup {
 
 /// Scales down the old ReplicaSets, oldest first, by the number of available pods above the minimum.
 /// `available` covers all ReplicaSets.
-#[must_use]
 pub fn scale_down_old(
     deployment: &Deployment,
     old: &[Arc<ReplicaSet>],

@@ -41,7 +41,6 @@ pub mod reason {
 }
 
 /// A condition that was updated at `now`.
-#[must_use]
 pub fn new_condition(
     kind: Str,
     status: ConditionStatus,
@@ -69,13 +68,11 @@ pub fn set_condition(conditions: &mut Conditions, mut condition: Condition) {
 }
 
 /// Whether the Deployment has a progress deadline. `i32::MAX` disables it.
-#[must_use]
 pub fn has_progress_deadline(deployment: &Deployment) -> bool {
     deployment.spec.progress_deadline_seconds != i32::MAX
 }
 
 /// Computes the counts and the Available condition, and keeps the other conditions.
-#[must_use]
 pub fn calculate_status(
     deployment: &Deployment,
     sets: &[Arc<ReplicaSet>],
@@ -109,7 +106,6 @@ pub fn calculate_status(
 }
 
 /// The result of [`calculate_status`] plus the Progressing and ReplicaFailure conditions.
-#[must_use]
 pub fn rollout_status(
     deployment: &Deployment,
     sets: &[Arc<ReplicaSet>],
@@ -185,7 +181,6 @@ fn replace_progressing(
 }
 
 /// Whether all desired pods are updated and available, and no old pods remain.
-#[must_use]
 pub fn is_complete(deployment: &Deployment, status: &DeploymentStatus) -> bool {
     let desired = deployment.spec.replicas;
     status.updated_replicas == desired
@@ -195,7 +190,6 @@ pub fn is_complete(deployment: &Deployment, status: &DeploymentStatus) -> bool {
 }
 
 /// Whether the rollout progressed: more updated, ready or available pods, or fewer old ones.
-#[must_use]
 pub fn is_progressing(old: &DeploymentStatus, new: &DeploymentStatus) -> bool {
     new.updated_replicas > old.updated_replicas
         || new.replicas - new.updated_replicas < old.replicas - old.updated_replicas
@@ -204,7 +198,6 @@ pub fn is_progressing(old: &DeploymentStatus, new: &DeploymentStatus) -> bool {
 }
 
 /// Whether the progress deadline has been exceeded.
-#[must_use]
 pub fn is_timed_out(deployment: &Deployment, status: &DeploymentStatus, now: Time) -> bool {
     let Some(existing) = status.conditions.get(&PROGRESSING) else { return false };
     if !has_progress_deadline(deployment) || existing.reason == reason::NEW_REPLICA_SET_AVAILABLE {
@@ -215,7 +208,6 @@ pub fn is_timed_out(deployment: &Deployment, status: &DeploymentStatus, now: Tim
 }
 
 /// The delay after which to check whether the rollout has exceeded its deadline.
-#[must_use]
 pub fn requeue_after(deployment: &Deployment, now: Time) -> Option<Span> {
     let status = &deployment.status;
     let existing = status.conditions.get(&PROGRESSING)?;

@@ -13,7 +13,6 @@ use super::replica_counts::compare_by_creation;
 const SAFE_ALPHABET: &[u8; 27] = b"bcdfghjklmnpqrstvwxz2456789";
 
 /// Replaces every byte of `text` by a character of the safe alphabet.
-#[must_use]
 pub fn safe_encode(text: &str) -> String {
     text.bytes().map(|byte| char::from(SAFE_ALPHABET[usize::from(byte) % 27])).collect()
 }
@@ -25,13 +24,11 @@ pub fn safe_encode(text: &str) -> String {
 /// Simplified: upstream hashes the printed Go value; this hashes the JSON form (fields in declaration order,
 /// maps sorted) with the same FNV-32a. The hashes therefore differ from a real cluster's, but are equally
 /// stable.
-#[must_use]
 pub fn compute_hash(template: &PodTemplateSpec, collisions: Option<i32>) -> Str {
     hash(&serde_json::to_vec(template).unwrap_or_default(), collisions)
 }
 
 /// Hashes a template's JSON and encodes the result for use in names.
-#[must_use]
 pub fn hash(json: &[u8], collisions: Option<i32>) -> Str {
     let mut hash = fnv::hash_32(json);
     if let Some(count) = collisions {
@@ -45,7 +42,6 @@ pub fn hash(json: &[u8], collisions: Option<i32>) -> Str {
 /// Whether two templates are equal except for the hash label.
 ///
 /// The label has to be ignored: the Deployment's own template has none.
-#[must_use]
 pub fn equal_ignore_hash(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
     fn labels(template: &PodTemplateSpec) -> impl Iterator<Item = (&Str, &Str)> {
         let labels = template.metadata.labels.iter();
@@ -57,7 +53,6 @@ pub fn equal_ignore_hash(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
 
 /// The ReplicaSet that matches the current template. If several match, the oldest wins, to keep the choice
 /// stable.
-#[must_use]
 pub fn find_new<'a>(
     deployment: &Deployment,
     sets: &'a [Arc<ReplicaSet>],
@@ -68,7 +63,6 @@ pub fn find_new<'a>(
 }
 
 /// All ReplicaSets except `new_rs`.
-#[must_use]
 pub fn find_old(
     sets: &[Arc<ReplicaSet>],
     new_rs: Option<&Arc<ReplicaSet>>,

@@ -72,7 +72,6 @@ pub fn expected_pod_counts(
 /// The budget's new status and the requeue delay.
 ///
 /// Source: as above, `buildDisruptedPodMap`, `countHealthyPods`, `updatePdbStatus`.
-#[must_use]
 pub fn compute_status(
     budget: &PodDisruptionBudget,
     pods: &[&Arc<Pod>],
@@ -147,7 +146,6 @@ fn build_status(
 /// The status after counting failed: no disruptions are allowed.
 ///
 /// Source: as above, `failSafe`.
-#[must_use]
 pub fn fail_safe_status(
     budget: &PodDisruptionBudget,
     message: &str,

@@ -111,7 +111,6 @@ impl ServiceChanges {
 
 impl SyncScope {
     /// Whether the slice is in scope. Empty slices always are, so they can be reused.
-    #[must_use]
     pub fn has_slice(&self, slice: &EndpointSlice) -> bool {
         match self {
             SyncScope::All => true,
@@ -122,7 +121,6 @@ impl SyncScope {
     }
 
     /// Whether the endpoint is in scope.
-    #[must_use]
     pub fn has(&self, endpoint: &Endpoint) -> bool {
         match self {
             SyncScope::All => true,

@@ -36,14 +36,12 @@ pub struct DesiredEndpoints {
     pub misses_node: bool,
 }
 
-#[must_use]
 pub fn endpoint_id(endpoint: &Endpoint) -> EndpointId {
     let pod = endpoint.target_ref.as_ref().map(ObjectReference::key);
     (endpoint.addresses.clone(), pod)
 }
 
 /// Whether the pod has an IP and has not terminated.
-#[must_use]
 pub fn should_be_endpoint(pod: &Pod) -> bool {
     !pod.is_terminal() && !pod.status.pod_ip.is_empty()
 }
@@ -58,7 +56,6 @@ fn endpoint_fields(pod: &Pod) -> Option<EndpointFields<'_>> {
 }
 
 /// Whether the change from `old` to `new` can change an endpoint, apart from the labels.
-#[must_use]
 pub fn endpoint_changed(old: Option<&Pod>, new: Option<&Pod>) -> bool {
     old.and_then(endpoint_fields) != new.and_then(endpoint_fields)
 }
@@ -84,7 +81,6 @@ pub fn desired_endpoints<'a>(
 }
 
 /// The pod's sorted ports for `service`. Named ports that the pod lacks are skipped.
-#[must_use]
 pub fn endpoint_ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
     let raw_ports = service.metadata.rest.get("spec").and_then(|spec| spec.get("ports"));
     let resolve = |(index, port): (usize, &ServicePort)| {
@@ -118,7 +114,6 @@ fn hostname(service: &Service, pod: &Pod) -> Str {
 /// Builds the pod's endpoint for `service`.
 ///
 /// Source: utils.go `podToEndpoint`.
-#[must_use]
 pub fn pod_to_endpoint(service: &Service, pod: &Pod, node: Option<&Node>) -> Endpoint {
     let serving = pod.is_ready();
     let terminating = pod.metadata.is_terminating();
@@ -138,7 +133,6 @@ pub fn pod_to_endpoint(service: &Service, pod: &Pod, node: Option<&Node>) -> End
 }
 
 /// Whether the Service's endpoints are derived from pods.
-#[must_use]
 pub fn has_pod_selector(service: &Service) -> bool {
     let external = crate::api::service::ServiceType::ExternalName;
     service.spec.kind != external && !service.spec.selector.is_empty()

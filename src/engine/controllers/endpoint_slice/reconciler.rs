@@ -45,7 +45,6 @@ pub struct SliceChanges {
 
 /// Diffs the Service's slices against the desired endpoints within `scope`, with at most `max` endpoints per
 /// slice.
-#[must_use]
 pub fn plan_slice_changes(
     service: &Service,
     existing: &[Arc<EndpointSlice>],
@@ -124,7 +123,6 @@ fn reuse_deleted_slices(mut changes: SliceChanges) -> SliceChanges {
 /// The Service's labels plus the reserved ones.
 ///
 /// Source: utils.go `setEndpointSliceLabels`.
-#[must_use]
 pub fn slice_labels(service: &Service) -> Labels {
     let mut labels = service
         .metadata
@@ -142,7 +140,6 @@ pub fn slice_labels(service: &Service) -> Labels {
 /// Compares labels, ignoring the reserved ones, which never trigger an update.
 ///
 /// Source: utils.go `setEndpointSliceLabels`.
-#[must_use]
 pub fn same_labels(left: &Labels, right: &Labels) -> bool {
     let is_copied = |(key, _): &(&Str, &Str)| !RESERVED_LABELS.contains(key);
     left.iter().filter(is_copied).eq(right.iter().filter(is_copied))

@@ -78,7 +78,6 @@ impl SliceVersionTracker {
     }
 
     /// Whether another client wrote this version of the slice.
-    #[must_use]
     pub fn surprises(&self, service: &ObjectKey, slice: &EndpointSlice) -> bool {
         match self.services.get(service).and_then(|slices| slices.get(&slice.metadata.uid)) {
             Some(ExpectedSlice::Version(version)) => slice.metadata.resource_version > *version,

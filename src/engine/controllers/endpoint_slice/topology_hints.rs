@@ -66,7 +66,6 @@ pub(super) fn update_hints(
 /// The CPU of each zone. `None` if a node lacks a zone or CPU, or if there is only one zone.
 ///
 /// Source: topologycache.go `SetNodes`.
-#[must_use]
 pub fn cpu_by_zone<'n>(nodes: impl Iterator<Item = &'n Arc<Node>>) -> Option<ZoneAmounts> {
     let mut zones = ZoneAmounts::new();
     for node in nodes.filter(|node| counts_for_hints(node)) {
@@ -246,7 +245,6 @@ fn hints_by_zone(
 /// How many endpoints each zone gives and receives. In `desired`, one endpoint equals `unit`.
 ///
 /// Source: utils.go `getGivingAndReceivingZones`.
-#[must_use]
 pub fn giving_and_receiving_zones(
     desired: &ZoneAmounts,
     assigned: &ZoneAmounts,

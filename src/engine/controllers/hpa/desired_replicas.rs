@@ -77,7 +77,6 @@ pub struct TargetState<'a> {
 
 impl ScaleDecision {
     /// Starts a decision for a target with `current` replicas.
-    #[must_use]
     pub fn new(scaler: &HorizontalPodAutoscaler, current: i32) -> Self {
         let scaler = scaler.clone();
         ScaleDecision { scaler, events: Vec::new(), current, desired: current, rescale: None }

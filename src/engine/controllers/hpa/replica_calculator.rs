@@ -53,7 +53,6 @@ impl Tolerances {
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go
     /// `tolerancesForHpa`.
-    #[must_use]
     pub fn of(behavior: Option<&ScalingBehavior>, config: &Config) -> Self {
         let tolerance_of = |rules: &Option<ScalingRules>| {
             let tolerance = rules.as_ref().and_then(|rules| rules.tolerance);
@@ -202,7 +201,6 @@ pub fn total_value_replicas(
 }
 
 /// The replica count that keeps an Object or External metric at `target` per replica.
-#[must_use]
 pub fn per_pod_value_replicas(
     cx: &CalculatorContext<'_>,
     existing: i32,

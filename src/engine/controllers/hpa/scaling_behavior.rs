@@ -53,7 +53,6 @@ pub struct DirectionRules {
 
 impl DirectionRules {
     /// The scale-up default: the larger of 4 pods and 100% per 15 s, without stabilization.
-    #[must_use]
     pub fn default_up() -> Self {
         let period = Span::secs(15);
         let policies = vec![
@@ -64,7 +63,6 @@ impl DirectionRules {
     }
 
     /// The scale-down default: 100% per 15 s.
-    #[must_use]
     pub fn default_down() -> Self {
         let policies =
             vec![RatePolicy { amount: PolicyAmount::Percent(100), period: Span::secs(15) }];
@@ -114,7 +112,6 @@ pub struct BehaviorRules {
 
 impl BehaviorRules {
     /// Fills in the defaults for an HPA's `behavior`.
-    #[must_use]
     pub fn of(behavior: &ScalingBehavior) -> Self {
         BehaviorRules {
             up: DirectionRules::default_up().with_overrides(behavior.scale_up.as_ref()),
@@ -123,7 +120,6 @@ impl BehaviorRules {
     }
 
     /// The stabilization windows. `down` is the scale-down default.
-    #[must_use]
     pub fn windows(&self, down: Span) -> StabilizationWindows {
         StabilizationWindows {
             up: self.up.window.unwrap_or(Span::ZERO),
@@ -167,7 +163,6 @@ impl ScaleEvents {
     }
 }
 
-#[must_use]
 pub fn replica_change_in_period(events: &[ScaleEvent], period: Span, now: Time) -> i32 {
     let recent = events.iter().filter(|event| now.0.since(event.at.0) < period);
     recent.map(|event| event.change).sum()
@@ -221,7 +216,6 @@ fn within_range(replicas: i32) -> LimitedReplicas {
 }
 
 /// Clamps `desired` to the range and the rate policies.
-#[must_use]
 pub fn apply_limits(
     (current, desired): (i32, i32),
     range: ReplicaRange,
@@ -253,7 +247,6 @@ pub fn apply_limits(
 }
 
 /// Limits an HPA without `behavior` to twice the current replicas or 4, whichever is larger.
-#[must_use]
 pub fn apply_default_limits(current: i32, desired: i32, range: ReplicaRange) -> LimitedReplicas {
     let rate_limit = current.saturating_mul(2).max(4);
     let upper = if range.max > rate_limit {

@@ -20,12 +20,10 @@ use super::{
 
 impl Caches {
     /// All objects of one kind.
-    #[must_use]
     pub fn all<R: Cached>(&self) -> &Lister<R> {
         R::cache(self).lister()
     }
 
-    #[must_use]
     pub fn get<R: Cached>(&self, key: &ObjectKey) -> Option<&Arc<R>> {
         R::cache(self).get(key)
     }
@@ -44,7 +42,6 @@ impl Caches {
     }
 
     /// The number of objects controlled by `uid`.
-    #[must_use]
     pub fn count_controlled_by<R: Cached>(&self, uid: Uid) -> usize {
         self.all::<R>().count(BY_CONTROLLER, &IndexKey::Uid(uid))
     }
@@ -167,7 +164,6 @@ impl Caches {
     }
 
     /// How many active pods a controller object has, by the labels that they share.
-    #[must_use]
     pub fn pod_counts(&self, controller: Uid) -> &[PodGroupCounts] {
         self.pod_counts.of(controller)
     }
@@ -194,7 +190,6 @@ impl Caches {
     }
 
     /// The number of pods that match `selector`.
-    #[must_use]
     pub fn count_pods_with(&self, namespace: &Str, selector: &impl PodSelector) -> usize {
         if uses_per_pod_labels(selector) {
             return self.pods_with(namespace, selector).count();

@@ -82,7 +82,6 @@ pub(super) fn pods_awaiting_replacement(
 }
 
 /// How long an index must wait after its last failed pod.
-#[must_use]
 pub fn remaining_backoff(last: Option<&Arc<Pod>>, delays: (Span, Span), now: Time) -> Span {
     let Some(pod) = last else { return Span::ZERO };
     let before = annotation_count(pod, &FAILURE_COUNT) + annotation_count(pod, &IGNORED_COUNT);

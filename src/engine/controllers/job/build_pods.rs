@@ -18,7 +18,6 @@ use super::sync_plan::FINALIZER;
 const INDEX_VARIABLE: Str = arcstr::literal!("JOB_COMPLETION_INDEX");
 
 /// The index-independent part of a Job's pods, built once and shared.
-#[must_use]
 pub(super) fn base_pod(job: &Job) -> Pod {
     let template = &job.spec.template;
     let metadata = ObjectMeta {
@@ -55,7 +54,6 @@ fn with_index_env_var(container: &Container) -> Container {
 }
 
 /// Builds the pod for `index`. `last` is the failed pod that it replaces.
-#[must_use]
 pub(super) fn pod_for_index(
     base_pod: &Pod,
     job: &Job,

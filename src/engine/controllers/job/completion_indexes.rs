@@ -22,7 +22,6 @@ pub struct IndexIntervals(Vec<(i32, i32)>);
 
 impl IndexIntervals {
     /// Parses a list such as `0,2-4`, skipping malformed parts and indexes at or above `completions`.
-    #[must_use]
     pub fn parse(text: &str, completions: i32) -> Self {
         let mut indexes = IndexIntervals::default();
         for part in text.split(',').filter(|part| !part.is_empty()) {
@@ -59,25 +58,21 @@ impl IndexIntervals {
     }
 
     /// The number of indexes.
-    #[must_use]
     pub fn total(&self) -> i32 {
         self.0.iter().map(|(first, last)| last - first + 1).sum()
     }
 
     /// Whether the set contains `index`.
-    #[must_use]
     pub fn has(&self, index: i32) -> bool {
         let position = self.0.partition_point(|(_, last)| *last < index);
         self.0.get(position).is_some_and(|(first, _)| *first <= index)
     }
 
-    #[must_use]
     pub fn intervals(&self) -> &[(i32, i32)] {
         &self.0
     }
 
     /// The size of the intersection with `other`.
-    #[must_use]
     pub fn common(&self, other: &IndexIntervals) -> i32 {
         let overlap = |(a, b): &(i32, i32)| -> i32 {
             other.0.iter().map(|(c, d)| (b.min(d) - a.max(c) + 1).max(0)).sum()
@@ -102,20 +97,17 @@ impl fmt::Display for IndexIntervals {
 }
 
 /// The pod's completion index, or `None` if it is missing or invalid.
-#[must_use]
 pub fn completion_index(pod: &Pod) -> Option<i32> {
     let index = pod.metadata.annotations.get(&COMPLETION_INDEX)?.parse().ok()?;
     (index >= 0).then_some(index)
 }
 
 /// The pod's completion index, if it is below `completions`.
-#[must_use]
 pub fn valid_index(pod: &Pod, completions: i32) -> Option<i32> {
     completion_index(pod).filter(|index| *index < completions)
 }
 
 /// The first `count` indexes that are neither active nor done.
-#[must_use]
 pub fn first_pending_indexes(
     count: usize,
     completions: i32,
@@ -137,7 +129,6 @@ fn sorted_indexes(pods: &[Arc<Pod>]) -> Vec<i32> {
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/job/indexed_job_utils.go
 /// `appendDuplicatedIndexPodsForRemoval`.
-#[must_use]
 pub fn split_duplicate_pods(
     pods: &[Arc<Pod>],
     completions: i32,
@@ -162,7 +153,6 @@ pub fn split_duplicate_pods(
 }
 
 /// The `generateName` prefix for an index. Long Job names are truncated.
-#[must_use]
 pub fn generate_name(job: &str, index: i32) -> String {
     /// Source: kubernetes/apiserver:pkg/storage/names/generate.go `MaxGeneratedNameLength`.
     const MAX_LENGTH: usize = 58;

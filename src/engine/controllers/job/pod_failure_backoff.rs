@@ -50,7 +50,6 @@ impl BackoffRecord {
     }
 
     /// The remaining backoff before the next pod may be created.
-    #[must_use]
     pub fn remaining(self, (first, longest): (Span, Span), now: Time) -> Span {
         let Some(last) = self.last.filter(|_| self.count > 0) else { return Span::ZERO };
         let factor = 1u64.checked_shl(self.count - 1).unwrap_or(u64::MAX);
@@ -85,7 +84,6 @@ fn latest_finish_time<'s>(
 }
 
 /// When the pod's last container finished, or the best available approximation.
-#[must_use]
 pub fn pod_finish_time(pod: &Pod) -> Time {
     if let Some(last) = container_finish_time(pod) {
         return last;

@@ -25,21 +25,18 @@ pub struct FailurePolicyMatch {
 }
 
 /// Whether terminating pods are replaced only once they have failed.
-#[must_use]
 pub fn replaces_only_failed(job: &Job) -> bool {
     job.spec.pod_replacement_policy == Some(PodReplacementPolicy::Failed)
         || job.spec.pod_failure_policy.is_some()
 }
 
 /// Whether a pod counts as failed. A terminating pod does if it is replaced immediately.
-#[must_use]
 pub fn is_failed(pod: &Pod, job: &Job) -> bool {
     let terminating = pod.metadata.is_terminating() && pod.status.phase != PodPhase::Succeeded;
     pod.status.phase == PodPhase::Failed || terminating && !replaces_only_failed(job)
 }
 
 /// Applies the first rule that matches the failed pod.
-#[must_use]
 pub fn match_failure_policy(policy: Option<&PodFailurePolicy>, pod: &Pod) -> FailurePolicyMatch {
     let rules = policy.map_or(&[][..], |policy| &policy.rules);
     for (index, rule) in rules.iter().enumerate() {
@@ -88,7 +85,6 @@ fn match_pod_conditions<'p>(pod: &'p Pod, rules: &[OnPodCondition]) -> Option<&'
 }
 
 /// The index of the first satisfied rule. At least one index must have succeeded.
-#[must_use]
 pub fn match_success_policy(
     policy: &SuccessPolicy,
     completions: i32,

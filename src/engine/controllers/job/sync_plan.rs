@@ -102,7 +102,6 @@ pub struct SyncPlan {
 pub type JobEvent = (bool, Str, Str);
 
 /// Whether the pod still has the Job tracking finalizer.
-#[must_use]
 pub fn has_tracking_finalizer(pod: &Pod) -> bool {
     pod.metadata.finalizers.contains(&FINALIZER)
 }
@@ -138,7 +137,6 @@ fn active_pods(pods: &[Arc<Pod>]) -> Vec<Arc<Pod>> {
 
 impl SyncPlan {
     /// Evaluates the Job and its pods, and decides which pods to create or delete.
-    #[must_use]
     pub fn begin(snapshot: JobSnapshot<'_>) -> (SyncPlan, JobAction) {
         let mut plan = SyncPlan::from_snapshot(snapshot);
         plan.check_failure();
@@ -434,7 +432,6 @@ impl SyncPlan {
 }
 
 /// The succeeded indexes in the status, and their union with those of newly succeeded pods.
-#[must_use]
 pub fn succeeded_indexes(job: &Job, pods: &[Arc<Pod>]) -> (IndexIntervals, IndexIntervals) {
     let completions = job.spec.completions.unwrap_or(0);
     let before = IndexIntervals::parse(&job.status.completed_indexes, completions);

@@ -41,12 +41,10 @@ pub struct TaintChange {
 }
 
 impl TaintChange {
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.add.is_empty() && self.remove.is_empty()
     }
 
-    #[must_use]
     pub fn patch(self) -> Patch {
         Patch::Taints { add: self.add, remove: self.remove }
     }
@@ -56,13 +54,11 @@ fn taint(key: Str, effect: TaintEffect, now: Time) -> Taint {
     Taint { key, value: Str::new(), effect, time_added: Some(now) }
 }
 
-#[must_use]
 pub fn has_taint(node: &Node, key: &Str, effect: TaintEffect) -> bool {
     node.spec.taints.iter().any(|taint| taint.key == *key && taint.effect == effect)
 }
 
 /// The changes that make the NoSchedule taints match the conditions.
-#[must_use]
 pub fn no_schedule_changes(node: &Node, now: Time) -> TaintChange {
     let effect = TaintEffect::NoSchedule;
     let mut change = TaintChange::default();
@@ -102,7 +98,6 @@ pub enum NoExecuteAction {
 }
 
 /// Chooses the action for a node with this Ready status.
-#[must_use]
 pub fn no_execute_action(node: &Node, ready: ConditionStatus, now: Time) -> NoExecuteAction {
     let effect = TaintEffect::NoExecute;
     let Some((desired, forbidden)) = no_execute_keys(ready) else {
@@ -119,7 +114,6 @@ pub fn no_execute_action(node: &Node, ready: ConditionStatus, now: Time) -> NoEx
 }
 
 /// The taint change for a node taken from the eviction queue, or `None` if it has recovered.
-#[must_use]
 pub fn eviction_taint_change(node: &Node, now: Time) -> Option<TaintChange> {
     let effect = TaintEffect::NoExecute;
     let (desired, forbidden) = no_execute_keys(node.status.conditions.status(&READY)?)?;
@@ -133,7 +127,6 @@ pub fn eviction_taint_change(node: &Node, now: Time) -> Option<TaintChange> {
 }
 
 /// Removes the not-ready and unreachable NoExecute taints, if present.
-#[must_use]
 pub fn remove_no_execute_taints(node: &Node) -> TaintChange {
     let effect = TaintEffect::NoExecute;
     let present =

@@ -47,7 +47,6 @@ struct ReadyTimestamps {
 
 impl NodeHealthData {
     /// Updates the health data from `node` and its Lease.
-    #[must_use]
     pub fn look(
         previous: Option<NodeHealthData>,
         node: &Node,
@@ -93,7 +92,6 @@ impl NodeHealthData {
     }
 
     /// Whether the grace period has passed since the last heartbeat.
-    #[must_use]
     pub fn is_silent(&self, config: &Config, now: Time) -> bool {
         now.0 > self.probe.0 + self.grace_period(config)
     }
@@ -110,7 +108,6 @@ impl NodeHealthData {
 }
 
 /// The conditions for an unresponsive node, or `None` if Ready is already Unknown.
-#[must_use]
 pub fn unknown_conditions(node: &Node, now: Time) -> Option<Conditions> {
     if node.status.conditions.status(&READY) == Some(ConditionStatus::Unknown) {
         return None;
@@ -139,7 +136,6 @@ pub fn unknown_conditions(node: &Node, now: Time) -> Option<Conditions> {
 /// The pod's Ready condition set to False, or `None` if no change is needed.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/util/node/controller_utils.go `MarkPodsNotReady`.
-#[must_use]
 pub fn pod_not_ready_condition(pod: &Pod, now: Time) -> Option<Condition> {
     let mut condition = pod.status.conditions.get(&READY)?.clone();
     if condition.status == ConditionStatus::False {

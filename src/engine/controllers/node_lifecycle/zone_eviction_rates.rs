@@ -32,7 +32,6 @@ pub struct NodeZone {
 
 impl NodeZone {
     /// Reads the zone from the node's labels.
-    #[must_use]
     pub fn of(node: &Node) -> NodeZone {
         let label = |key: &Str| node.metadata.labels.get(key).cloned().unwrap_or_default();
         NodeZone { region: label(&LABEL_REGION), zone: label(&LABEL_ZONE) }
@@ -74,7 +73,6 @@ impl ReadyCounts {
     }
 
     /// The zone state for these counts.
-    #[must_use]
     pub fn state(self, config: &Config) -> ZoneState {
         let share = f64::from(self.not_ready) / f64::from(self.total().max(1));
         if self.ready == 0 && self.not_ready > 0 {
@@ -118,7 +116,6 @@ impl ZoneTracker {
     }
 
     /// The last computed state of a zone.
-    #[must_use]
     pub fn state(&self, zone: &NodeZone) -> ZoneState {
         self.states.get(zone).copied().unwrap_or(ZoneState::Initial)
     }
@@ -208,7 +205,6 @@ pub enum TokenResult {
 
 impl TaintQueue {
     /// An empty queue with `rate` [nodes/s].
-    #[must_use]
     pub fn new(rate: f64) -> Self {
         TaintQueue {
             waiting: VecDeque::new(),
@@ -243,7 +239,6 @@ impl TaintQueue {
     }
 
     /// The next node to taint.
-    #[must_use]
     pub fn head(&self) -> Option<&Str> {
         self.waiting.front()
     }

@@ -78,7 +78,6 @@ fn server(kind: Kind) -> &'static ServerProfile {
 }
 
 /// Namespace and name of the set of a custom resource.
-#[must_use]
 pub fn key(owner: &Object) -> ObjectKey {
     let meta = owner.meta();
     ObjectKey::new(meta.namespace.clone(), format!("{}-{}", server(owner.kind()).name, meta.name))
@@ -112,7 +111,6 @@ fn spec_of(owner: &Object) -> Map<String, Value> {
 
 /// The fields for which the real operator might create different pods or none: unsupported fields, and values
 /// that it may reject.
-#[must_use]
 pub fn unknown_fields(owner: &Object) -> Vec<String> {
     let is_known = |field: &str| {
         let mut fields = [POD_SPEC_FIELDS, SET_SPEC_FIELDS, HANDLED_FIELDS, IGNORED_FIELDS]
@@ -151,7 +149,6 @@ pub fn unknown_fields(owner: &Object) -> Vec<String> {
 
 /// Builds the StatefulSet. Returns `None` if the resource is paused or its fields do not form a valid pod
 /// spec.
-#[must_use]
 pub fn stateful_set(owner: &Object, operator: &Container) -> Option<StatefulSet> {
     let (server, meta, spec) = (server(owner.kind()), owner.meta(), Value::Object(spec_of(owner)));
     if spec["paused"] == true {

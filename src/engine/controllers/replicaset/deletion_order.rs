@@ -35,7 +35,6 @@ pub type RankedPod = (Arc<Pod>, usize);
 
 impl DeletionOrder {
     /// The order at `now` with the default feature gates.
-    #[must_use]
     pub const fn at(now: Time) -> Self {
         DeletionOrder { now, deletion_cost: true, logarithmic: true }
     }
@@ -44,7 +43,6 @@ impl DeletionOrder {
     ///
     /// Criteria in order: unscheduled; Pending, Unknown, then Running; not ready; lower deletion cost; more
     /// related pods on the node; more recently ready; more restarts; newer.
-    #[must_use]
     pub fn compare(&self, a: &RankedPod, b: &RankedPod) -> Ordering {
         let ((a, rank_a), (b, rank_b)) = (a, b);
         let both_ready = a.is_ready() && b.is_ready();
@@ -98,7 +96,6 @@ fn phase_order(pod: &Pod) -> u8 {
 }
 
 /// The annotation's value, or 0 if it is missing or not an `i32`.
-#[must_use]
 pub fn deletion_cost(pod: &Pod) -> i32 {
     let text = pod.metadata.annotations.get(&ANNOTATION_DELETION_COST);
     // Like upstream, reject "+1" and "01".
@@ -133,7 +130,6 @@ fn max_restarts(pod: &Pod) -> (i32, i32) {
 
 /// The first `count` pods in deletion order. `related` holds the pods of all ReplicaSets with the same owner;
 /// nodes with many of them are preferred.
-#[must_use]
 pub fn pods_to_delete<'a>(
     pods: &[Arc<Pod>],
     related: impl Iterator<Item = &'a Arc<Pod>>,
@@ -183,7 +179,6 @@ impl PartialEq for DeletionCandidate {
 impl Eq for DeletionCandidate {}
 
 /// Whether the pod is neither terminated nor terminating.
-#[must_use]
 pub fn is_active(pod: &Pod) -> bool {
     !pod.is_terminal() && !pod.metadata.is_terminating()
 }

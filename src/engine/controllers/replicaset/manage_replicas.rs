@@ -142,7 +142,6 @@ fn related_sets(view: &ControllerView<'_>, rs: &Arc<ReplicaSet>) -> Vec<Arc<Repl
 }
 
 /// Builds a pod from the template, controlled by the ReplicaSet or ReplicationController.
-#[must_use]
 pub fn pod_from_template(kind: Kind, rs: &ReplicaSet) -> Pod {
     let template = &rs.spec.template;
     let metadata = ObjectMeta {
@@ -159,7 +158,6 @@ pub fn pod_from_template(kind: Kind, rs: &ReplicaSet) -> Pod {
 /// Whether the API server refused because the namespace is being deleted.
 ///
 /// Simplified: matches the message; upstream checks the status cause `NamespaceTerminating`.
-#[must_use]
 pub fn is_namespace_terminating(status: &Status) -> bool {
     status.reason == StatusReason::Forbidden
         && status.message.contains("because it is being terminated")

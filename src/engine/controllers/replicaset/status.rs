@@ -15,13 +15,11 @@ use super::super::pod_counts_by_owner::{PodGroupCounts, uses_per_pod_labels};
 pub use crate::aliases::controllers_replicaset_status::*;
 
 /// Whether the pod has been ready for `min_ready_seconds`.
-#[must_use]
 pub fn is_available(pod: &Pod, min_ready_seconds: i32, now: Time) -> bool {
     time_until_available(pod, min_ready_seconds, now) == Some(Span::ZERO)
 }
 
 /// The time until the pod becomes available, or `None` if it is not ready.
-#[must_use]
 pub fn time_until_available(pod: &Pod, min_ready_seconds: i32, now: Time) -> Option<Span> {
     if !pod.is_ready() {
         return None;
@@ -49,7 +47,6 @@ pub struct ReplicaCounts {
 
 impl ReplicaCounts {
     /// Counts the pods.
-    #[must_use]
     pub fn of(rs: &ReplicaSet, active: &[Arc<Pod>], now: Time) -> ReplicaCounts {
         let (labels, min_ready) = (&rs.spec.template.metadata.labels, rs.spec.min_ready_seconds);
         let mut counts = ReplicaCounts::default();
@@ -66,7 +63,6 @@ impl ReplicaCounts {
 
     /// Derives the counts from the cache index. Requires that all pods match the selector and
     /// `minReadySeconds` is zero.
-    #[must_use]
     pub fn kept(rs: &ReplicaSet, classes: &[PodGroupCounts]) -> Option<ReplicaCounts> {
         let (labels, selector) = (&rs.spec.template.metadata.labels, &rs.spec.selector);
         if rs.spec.min_ready_seconds > 0
@@ -91,7 +87,6 @@ impl ReplicaCounts {
 }
 
 /// Computes the status. `failure` is the error from creating or deleting pods.
-#[must_use]
 pub fn calculate_status(
     rs: &ReplicaSet,
     counts: ReplicaCounts,

@@ -338,7 +338,6 @@ impl StatefulSetSnapshot<'_> {
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_utils.go,
 /// `getStatefulSetMaxUnavailable`.
-#[must_use]
 pub fn max_unavailable(max: Option<&IntOrString>, replicas: i32) -> usize {
     let max = max.map_or(Ok(1), |max| max.scaled(replicas, false)).unwrap_or(1);
     usize::try_from(max).unwrap_or(0).max(1)

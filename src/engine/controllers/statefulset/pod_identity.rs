@@ -23,7 +23,6 @@ pub const LABEL_POD_NAME: Str = arcstr::literal!("statefulset.kubernetes.io/pod-
 pub const LABEL_POD_INDEX: Str = arcstr::literal!("apps.kubernetes.io/pod-index");
 
 /// Splits a pod name into StatefulSet name and ordinal. Returns `("", -1)` if there is no ordinal.
-#[must_use]
 pub fn parent_and_ordinal(name: &str) -> (&str, i32) {
     match name.rsplit_once('-') {
         Some((parent, digits))
@@ -36,26 +35,22 @@ pub fn parent_and_ordinal(name: &str) -> (&str, i32) {
 }
 
 /// The pod's ordinal, or -1.
-#[must_use]
 pub fn ordinal(pod: &Pod) -> i32 {
     parent_and_ordinal(&pod.metadata.name).1
 }
 
 /// Whether the pod's name belongs to the StatefulSet.
-#[must_use]
 pub fn is_member_of(set: &StatefulSet, pod: &Pod) -> bool {
     parent_and_ordinal(&pod.metadata.name).0 == set.metadata.name
 }
 
 /// Whether `ordinal` is within the desired range.
-#[must_use]
 pub fn is_in_range(spec: &StatefulSetSpec, ordinal: i32) -> bool {
     let start = spec.start();
     ordinal >= start && ordinal - start < spec.replicas
 }
 
 /// Whether the pod's name, namespace and name label match the StatefulSet.
-#[must_use]
 pub fn identity_matches(set: &StatefulSet, pod: &Pod) -> bool {
     let meta = &pod.metadata;
     let (parent, ordinal) = parent_and_ordinal(&meta.name);
@@ -98,7 +93,6 @@ pub(super) fn build_claims(set: &StatefulSet, ordinal: i32) -> Vec<Object> {
 }
 
 /// Whether the pod has a volume for each of its claims.
-#[must_use]
 pub fn storage_matches(set: &StatefulSet, pod: &Pod) -> bool {
     let ordinal = ordinal(pod);
     let has = |template: &Value| {
@@ -160,7 +154,6 @@ pub fn update_storage(set: &StatefulSet, pod: &mut Pod) {
 }
 
 /// Builds the pod for `ordinal` from `template`.
-#[must_use]
 pub fn new_pod(set: &StatefulSet, template: &PodTemplateSpec, ordinal: i32) -> Pod {
     let metadata = ObjectMeta {
         name: format!("{}-{ordinal}", set.metadata.name).into(),
@@ -189,7 +182,6 @@ pub struct TemplateRevision {
 }
 
 /// Builds a pod from the current or the update revision, depending on its ordinal.
-#[must_use]
 pub fn new_versioned_pod(
     set: &StatefulSet,
     (current, update): (&TemplateRevision, &TemplateRevision),
@@ -211,7 +203,6 @@ pub fn new_versioned_pod(
 }
 
 /// The pod's revision label, or an empty string.
-#[must_use]
 pub fn revision_of(pod: &Pod) -> &str {
     pod.metadata.labels.get(&LABEL_REVISION).map_or("", Str::as_str)
 }

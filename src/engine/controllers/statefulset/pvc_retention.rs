@@ -25,14 +25,12 @@ fn refers_to(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool
 }
 
 /// Whether a claim belongs to an older object of the same name.
-#[must_use]
 pub fn is_stale(claim: &PersistentVolumeClaim, kind: Kind, owner: &ObjectMeta) -> bool {
     let mut owners = claim.metadata.owner_references.iter();
     owners.any(|reference| refers_to(reference, kind, owner) && reference.uid != owner.uid)
 }
 
 /// The patches that make a claim's owner references match the retention policy.
-#[must_use]
 pub fn owner_patches(claim: &PersistentVolumeClaim, set: &StatefulSet, pod: &Pod) -> Vec<ApiCall> {
     let (set_meta, pod_meta) = (&set.metadata, &pod.metadata);
     if is_stale(claim, Kind::StatefulSet, set_meta) || is_stale(claim, Kind::Pod, pod_meta) {

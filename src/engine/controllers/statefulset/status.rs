@@ -15,7 +15,6 @@ use super::pod_identity::revision_of;
 pub use crate::aliases::controllers_statefulset_status::*;
 
 /// Computes the status from the pods.
-#[must_use]
 pub fn calculate_status(
     set: &StatefulSet,
     pods: &[Arc<Pod>],

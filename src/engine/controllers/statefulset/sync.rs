@@ -479,7 +479,6 @@ fn operation_calls(operation: &PodOperation) -> Vec<ApiCall> {
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_control.go
 /// (`truncateHistory`).
-#[must_use]
 pub fn truncate_history(
     set: &StatefulSet,
     revisions: &[Arc<ControllerRevision>],

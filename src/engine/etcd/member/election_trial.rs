@@ -39,21 +39,18 @@ impl ElectionTrialState {
 impl Member {
     /// Whether an election trial is in progress on this member.
     #[doc(hidden)]
-    #[must_use]
     pub fn is_in_trial(&self) -> bool {
         self.trial.is_some()
     }
 
     /// The term in which it last crashed for an election trial.
     #[doc(hidden)]
-    #[must_use]
     pub fn trial_crash_term(&self) -> Option<u64> {
         self.faults.trial_crash_term
     }
 
     /// The leader last reported to observers. During an fsync, the Raft node may know a newer one.
     #[doc(hidden)]
-    #[must_use]
     pub fn reported_leader(&self) -> Option<NodeId> {
         self.leader
     }

@@ -168,7 +168,6 @@ impl Member {
 
     /// Whether a copy of the current data directory was saved.
     #[doc(hidden)]
-    #[must_use]
     pub fn has_old_disk(&self) -> bool {
         self.old_disk.is_some()
     }

@@ -170,7 +170,6 @@ impl Member {
     }
 
     /// Whether this member was removed from the cluster. Its process exits and does not restart.
-    #[must_use]
     pub fn is_removed(&self) -> bool {
         self.removed
     }

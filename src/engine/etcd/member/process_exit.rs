@@ -100,7 +100,6 @@ impl Member {
 
     /// Whether the member is transferring leadership before shutdown.
     #[doc(hidden)]
-    #[must_use]
     pub fn is_stopping(&self) -> bool {
         self.transferee.is_some()
     }

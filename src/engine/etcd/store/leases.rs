@@ -44,7 +44,6 @@ impl MvccStore {
     }
 
     /// A lease's remaining TTL by this member's clock. Accurate only on the leader.
-    #[must_use]
     pub fn lease_time_to_live(
         &self,
         request: LeaseTimeToLiveRequest,
@@ -68,7 +67,6 @@ impl MvccStore {
     }
 
     /// All leases, earliest expiry first.
-    #[must_use]
     pub fn lease_leases(&self) -> LeaseLeasesResponse {
         LeaseLeasesResponse {
             header: ResponseHeader::at(self.revision),

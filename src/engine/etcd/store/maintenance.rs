@@ -59,7 +59,6 @@ impl MvccStore {
     }
 
     /// Whether any member raised this alarm.
-    #[must_use]
     pub fn has_alarm(&self, kind: AlarmType) -> bool {
         self.alarms.iter().any(|alarm| alarm.alarm == kind)
     }
@@ -86,13 +85,11 @@ impl MvccStore {
     }
 
     /// The size of the database file in bytes.
-    #[must_use]
     pub fn db_size(&self) -> u64 {
         self.space.size()
     }
 
     /// The bytes of the database file that are in use.
-    #[must_use]
     pub fn db_size_in_use(&self) -> u64 {
         self.space.in_use()
     }

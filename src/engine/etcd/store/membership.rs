@@ -38,7 +38,6 @@ impl MvccStore {
     }
 
     /// The member with this Raft ID.
-    #[must_use]
     pub fn member(&self, id: u64) -> Option<&MemberInfo> {
         self.members.members.get(&id)
     }
@@ -55,7 +54,6 @@ impl MvccStore {
     /// Whether the member with this Raft ID was removed. Removal is permanent.
     ///
     /// An ID encodes when it was added, so this also works after restoring a snapshot.
-    #[must_use]
     pub fn was_removed(&self, id: u64) -> bool {
         let was_admitted = match admitted_after(id) {
             0 => (1..=self.members.max_initial_id).contains(&id),
@@ -66,7 +64,6 @@ impl MvccStore {
     }
 
     /// The voters and learners for Raft.
-    #[must_use]
     pub fn voters(&self) -> VoterSet {
         let ids = |learner: bool| {
             let members = self.members().filter(move |member| member.learner == learner);
@@ -76,7 +73,6 @@ impl MvccStore {
     }
 
     /// The `MemberList` response.
-    #[must_use]
     pub fn member_list(&self) -> EtcdResponse {
         let header = ResponseHeader::at(self.revision);
         let with_host_id =

@@ -105,13 +105,11 @@ impl ApplyOutcome {
     }
 
     /// Whether this member was the first to apply the command to the shared versions.
-    #[must_use]
     pub fn is_first(&self) -> bool {
         self.first
     }
 
     /// Whether the quota was exceeded.
-    #[must_use]
     pub fn has_no_space(&self) -> bool {
         match &self.outcome.result {
             Ok(_) => !self.fits,
@@ -120,7 +118,6 @@ impl ApplyOutcome {
     }
 
     /// The command's changes, all at one revision. Each event includes the previous value.
-    #[must_use]
     pub fn events(&self) -> &[Event] {
         &self.outcome.events
     }
@@ -146,7 +143,6 @@ pub struct MvccStore {
 
 impl MvccStore {
     /// Creates an empty store.
-    #[must_use]
     pub fn new(config: StoreConfig) -> Self {
         MvccStore {
             config,
@@ -247,7 +243,6 @@ impl MvccStore {
 
     /// Whether a command fits within the quota. The member checks this before proposing, and raises
     /// [`AlarmType::NoSpace`] if not.
-    #[must_use]
     pub fn fits(&self, mutation: &Mutation) -> bool {
         // Skip computing the cost when far below the quota.
         if self.space.size().saturating_add(space_quota::MAX_COST) < self.config.quota() {
@@ -258,7 +253,6 @@ impl MvccStore {
     }
 
     /// The newest revision.
-    #[must_use]
     pub fn revision(&self) -> Revision {
         self.revision
     }
@@ -266,25 +260,21 @@ impl MvccStore {
     /// The compact revision, which is the oldest readable one. Initially [`NEVER_COMPACTED`].
     ///
     /// Simplified: a compaction takes effect as soon as any member that shares the versions applies it.
-    #[must_use]
     pub fn compacted(&self) -> Revision {
         self.versions.compact_revision.map_or(self.compacted, |floor| floor.max(self.compacted))
     }
 
     /// The current version of a key.
-    #[must_use]
     pub fn get(&self, key: &str) -> Option<&Arc<KeyValue>> {
         self.versions.index.get_at(key, self.revision)
     }
 
     /// The number of commands applied.
-    #[must_use]
     pub fn applied(&self) -> u64 {
         self.applied
     }
 
     /// Every version of every key.
-    #[must_use]
     pub fn versions(&self) -> &KeyVersions {
         &self.versions
     }
@@ -299,13 +289,11 @@ impl MvccStore {
     }
 
     /// The number of keys, including deleted ones that are not yet compacted.
-    #[must_use]
     pub fn known_keys(&self) -> usize {
         self.versions.index.len()
     }
 
     /// The leases and their expiry times on this member.
-    #[must_use]
     pub fn lessor(&self) -> &Lessor {
         &self.lessor
     }

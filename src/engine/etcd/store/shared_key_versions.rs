@@ -63,7 +63,6 @@ struct ResultLog {
 
 impl KeyVersions {
     /// Empty versions to be shared by several members.
-    #[must_use]
     pub(in crate::etcd) fn new_shared() -> Self {
         let log = ResultLog { first: 0, results: VecDeque::new(), pre_compaction: None };
         KeyVersions { log: Some(log), ..KeyVersions::default() }
@@ -106,12 +105,10 @@ impl KeyVersions {
     }
 
     /// The number of commands applied, if the versions are shared.
-    #[must_use]
     pub(in crate::etcd) fn applied(&self) -> Option<u64> {
         self.log.as_ref().map(ResultLog::end)
     }
 
-    #[must_use]
     pub(in crate::etcd) fn cached_count(&self) -> usize {
         self.log.as_ref().map_or(0, |log| log.results.len())
     }
@@ -126,13 +123,11 @@ impl KeyVersions {
     }
 
     /// The command number of the first cached result.
-    #[must_use]
     pub(in crate::etcd) fn first_cached(&self) -> Option<u64> {
         self.log.as_ref().map(|log| log.first)
     }
 
     /// Whether a compaction removed versions that slower members still read.
-    #[must_use]
     pub(in crate::etcd) fn has_pre_compaction_copy(&self) -> bool {
         self.log.as_ref().is_some_and(|log| log.pre_compaction.is_some())
     }
@@ -174,7 +169,6 @@ impl KeyVersions {
 
     /// A key's version at an uncompacted revision.
     #[doc(hidden)]
-    #[must_use]
     pub fn get_at(&self, key: &str, revision: Revision) -> Option<&Arc<KeyValue>> {
         self.index.get_at(key, revision)
     }

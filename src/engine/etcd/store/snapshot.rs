@@ -24,7 +24,6 @@ impl KeyVersions {
 
 impl MvccStore {
     /// A snapshot of a store that contains `pairs` and has applied no log entries.
-    #[must_use]
     pub fn beginning(pairs: impl IntoIterator<Item = (Key, Value)>) -> StoreImage {
         let mut store = MvccStore::new(StoreConfig::default());
         for (key, value) in pairs {
@@ -39,7 +38,6 @@ impl MvccStore {
     ///
     /// Source: etcd-io/etcd:etcdutl/snapshot/v3_snapshot.go (`modifyLatestRevision`), for the
     /// flags `--bump-revision` and `--mark-compacted`, which go together.
-    #[must_use]
     pub fn for_new_cluster(image: &StoreImage, bump: Revision) -> StoreImage {
         let image = StoreImage { applied: 0, members: Vec::new(), ..image.clone() };
         if bump == 0 {
@@ -62,7 +60,6 @@ impl MvccStore {
     }
 
     /// Takes a snapshot that shares all versions with the store.
-    #[must_use]
     pub fn image(&self) -> StoreImage {
         let is_visible = |kv: &&Arc<KeyValue>| kv.mod_revision <= self.revision;
         StoreImage {
@@ -85,7 +82,6 @@ impl MvccStore {
     }
 
     /// Creates a store from a snapshot. Its leases do not expire until the member becomes leader.
-    #[must_use]
     pub fn from_image(config: StoreConfig, image: &StoreImage) -> Self {
         let mut store = MvccStore::new(config);
         store.restore(image);

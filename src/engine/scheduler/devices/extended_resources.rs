@@ -66,7 +66,6 @@ impl DeviceCache {
     }
 
     /// The resources of a pod that some class serves.
-    #[must_use]
     pub fn served_by_classes(&self, pod: &Pod) -> Vec<Str> {
         if self.ignores_extended || !self.objects.has_listed(&[Kind::DeviceClass]) {
             return Vec::new();

@@ -82,7 +82,6 @@ pub struct DeviceRequirements {
 }
 
 impl DeviceCache {
-    #[must_use]
     pub fn claim(&self, key: &ObjectKey) -> Option<&Object> {
         self.objects.get(Kind::ResourceClaim, key)
     }
@@ -194,7 +193,6 @@ impl DeviceCache {
 
 impl DeviceRequirements {
     /// Whether the already allocated devices are reachable from a node.
-    #[must_use]
     pub fn are_near(&self, node: &str, labels: &Labels) -> bool {
         self.allocated.iter().all(|(_, allocation)| {
             allocation.node_selector.as_ref().is_none_or(|selector| selector.matches(node, labels))
@@ -228,7 +226,6 @@ impl DeviceRequirements {
 
     /// The requirements on a specific node: extended resources missing from `allocatable` are appended as a
     /// claim that does not exist yet.
-    #[must_use]
     pub fn on(&self, pod: &Pod, allocatable: &Resources) -> Cow<'_, DeviceRequirements> {
         let Some(claim) = extended_resources::implicit_claim(pod, &self.extended, allocatable)
         else {
@@ -240,7 +237,6 @@ impl DeviceRequirements {
     }
 
     /// Whether any request has more than one alternative.
-    #[must_use]
     pub fn have_alternatives(&self) -> bool {
         self.unallocated
             .iter()
@@ -251,7 +247,6 @@ impl DeviceRequirements {
     /// Scores a node: earlier alternatives score higher.
     ///
     /// Source: dynamicresources.go `computeScore`.
-    #[must_use]
     pub fn rank(&self, node: &str) -> i64 {
         let chosen = self.choose(node).ok().flatten().unwrap_or_default();
         let mut rank = 0;
@@ -267,7 +262,6 @@ impl DeviceRequirements {
     }
 
     /// The claims to write before binding, allocated and reserved for the pod.
-    #[must_use]
     pub fn reserved(&self, pod: &Pod, node: &str, chosen: &[Vec<Pick>]) -> Vec<Object> {
         let reserve = |claim: &Object, allocation: Option<Value>| {
             let status = claim.meta().rest.get("status");

@@ -6,7 +6,6 @@ use crate::api::{Pod, Str};
 use crate::wire::api::ApiCall;
 
 /// The request that binds `pod` to `node`.
-#[must_use]
 pub fn binding(pod: &Pod, node: &Str) -> ApiCall {
     ApiCall::Bind { pod: pod.metadata.key(), uid: pod.metadata.uid, node: node.clone() }
 }

@@ -37,7 +37,6 @@ impl NodeAffinity {
     }
 
     /// Whether a node update (or addition, if `old` is `None`) may make a rejected pod fit.
-    #[must_use]
     pub fn node_change_helps(&self, pod: &Pod, old: Option<&Node>, new: &Node) -> bool {
         let required = RequiredNodeAffinity::of(&pod.spec);
         let matches = |node: &Node| {

@@ -25,7 +25,6 @@ impl Default for NodeResourcesBalancedAllocation {
 
 impl NodeResourcesBalancedAllocation {
     /// Validates the configuration.
-    #[must_use]
     pub fn config_errors(&self) -> Vec<ConfigError> {
         let resources = self.resources.iter().enumerate();
         resources
@@ -35,7 +34,6 @@ impl NodeResourcesBalancedAllocation {
     }
 
     /// The pod's requests, without non-zero defaults.
-    #[must_use]
     pub fn state_of(&self, pod: &PodInfo) -> Vec<ScoredRequest> {
         scored_requests(&self.resources, pod, false)
     }

@@ -71,7 +71,6 @@ pub struct InsufficientResource {
 
 impl NodeResourcesFit {
     /// Validates the configuration.
-    #[must_use]
     pub fn config_errors(&self) -> Vec<ConfigError> {
         let weights = self.resources.iter().enumerate();
         let mut errors: Vec<ConfigError> = weights
@@ -85,7 +84,6 @@ impl NodeResourcesFit {
     }
 
     /// Every resource that is short, in the order in which they are checked.
-    #[must_use]
     pub fn insufficient(&self, pod: &PodInfo, node: &NodeInfo) -> Vec<InsufficientResource> {
         let short = self.insufficient_resources(pod, node);
         let (request, available, taken) =
@@ -301,7 +299,6 @@ fn score_by_shape(state: &[ScoredRequest], node: &NodeInfo, shape: &[(i64, i64)]
 /// range.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/helper/shape_score.go.
-#[must_use]
 pub fn broken_linear(points: &[(i64, i64)], x: i64, factor: i64) -> i64 {
     let after = points.iter().position(|(at, _)| x <= *at);
     let value = |index: usize| points.get(index).map_or(0, |(_, value)| value * factor);

@@ -11,7 +11,6 @@ use crate::kernel::SimTime;
 pub type SortKey = (Reverse<i32>, SimTime, u64, Uid);
 
 /// The sort key of a pod queued at `since`.
-#[must_use]
 pub fn sort_key(pod: &Pod, since: SimTime, number: u64) -> SortKey {
     (Reverse(pod.spec.priority), since, number, pod.metadata.uid)
 }

@@ -21,7 +21,6 @@ pub struct WeightedResource {
 /// CPU and memory, each weighing 1.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go `defaultResourceSpec`.
-#[must_use]
 pub fn default_resources() -> Vec<WeightedResource> {
     let build = |name| WeightedResource { name, weight: 1 };
     vec![build(well_known_constants::CPU), build(well_known_constants::MEMORY)]
@@ -59,7 +58,6 @@ pub struct ScoredRequest {
 }
 
 /// The pod's request for each resource. `non_zero` substitutes defaults for missing requests.
-#[must_use]
 pub fn scored_requests(
     resources: &[WeightedResource],
     pod: &PodInfo,
@@ -90,7 +88,6 @@ pub fn scored_requests(
 
 impl ScoredRequest {
     /// Whether the request is non-zero.
-    #[must_use]
     pub const fn is_some(&self) -> bool {
         self.amount != 0
     }
@@ -98,7 +95,6 @@ impl ScoredRequest {
     /// The node's allocatable amount and its usage including this pod, or `None` if the resource does not
     /// apply.
     #[inline]
-    #[must_use]
     pub fn on(&self, node: &NodeInfo, non_zero: bool) -> Option<(i64, i64)> {
         let (allocatable, used) = match &self.kind {
             ScoredResource::Cpu if non_zero => {

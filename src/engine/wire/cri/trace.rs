@@ -6,7 +6,6 @@ use super::{CriCall, RunState, RuntimeReply};
 
 impl CriCall {
     /// The call's name, as CRI spells it.
-    #[must_use]
     pub const fn label(&self) -> &'static str {
         match self {
             CriCall::RunPodSandbox(_) => "RunPodSandbox",
@@ -63,7 +62,6 @@ impl CriCall {
 
 impl RuntimeReply {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub const fn label(&self) -> &'static str {
         match self {
             RuntimeReply::Sandbox { .. } => "SandboxRunning",

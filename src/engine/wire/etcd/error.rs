@@ -31,7 +31,6 @@ pub enum Code {
 
 impl Code {
     /// The name as gRPC spells it.
-    #[must_use]
     pub fn name(self) -> &'static str {
         match self {
             Code::InvalidArgument => "InvalidArgument",
@@ -206,13 +205,11 @@ impl EtcdError {
     }
 
     /// The gRPC status code.
-    #[must_use]
     pub fn code(self) -> Code {
         self.code_and_message().0
     }
 
     /// Whether the error is due to unavailability rather than an invalid request.
-    #[must_use]
     pub fn is_of_the_cluster(self) -> bool {
         matches!(self.code(), Code::Unavailable | Code::DeadlineExceeded)
     }

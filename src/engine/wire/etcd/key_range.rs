@@ -26,38 +26,32 @@ pub struct KeyRange {
 
 impl KeyRange {
     /// One key.
-    #[must_use]
     pub fn single(key: impl Into<Key>) -> Self {
         KeyRange { key: key.into(), end: RangeEnd::Single }
     }
 
     /// Every key that begins with `prefix`.
-    #[must_use]
     pub fn prefix(prefix: impl Into<Key>) -> Self {
         KeyRange { key: prefix.into(), end: RangeEnd::Prefix }
     }
 
     /// Every key from `key` on.
-    #[must_use]
     pub fn from_key(key: impl Into<Key>) -> Self {
         KeyRange { key: key.into(), end: RangeEnd::FromKey }
     }
 
     /// Every key in `[key, end)`.
-    #[must_use]
     pub fn until(key: impl Into<Key>, end: impl Into<Key>) -> Self {
         KeyRange { key: key.into(), end: RangeEnd::Until(end.into()) }
     }
 
     /// All keys.
-    #[must_use]
     pub fn all() -> Self {
         KeyRange::prefix("")
     }
 
     /// Reads the two fields of etcd's wire form, where an empty end means one key and `\0` means
     /// no end.
-    #[must_use]
     pub fn from_wire(key: impl Into<Key>, range_end: &str) -> Self {
         match range_end {
             "" => KeyRange::single(key),
@@ -67,13 +61,11 @@ impl KeyRange {
     }
 
     /// Whether the interval addresses exactly one key.
-    #[must_use]
     pub fn is_single(&self) -> bool {
         matches!(self.end, RangeEnd::Single)
     }
 
     /// Whether `key` lies inside.
-    #[must_use]
     pub fn contains(&self, key: &str) -> bool {
         match &self.end {
             RangeEnd::Single => *key == *self.key,
@@ -84,7 +76,6 @@ impl KeyRange {
     }
 
     /// Whether the range is empty because its end is not after its start.
-    #[must_use]
     pub fn is_void(&self) -> bool {
         match &self.end {
             RangeEnd::Until(end) => **end <= *self.key,
@@ -94,13 +85,11 @@ impl KeyRange {
 
     /// Whether a required key is empty. etcd rejects that, except for ranges that clients encode as starting
     /// at `\0`.
-    #[must_use]
     pub fn lacks_key(&self) -> bool {
         self.key.is_empty() && matches!(self.end, RangeEnd::Single | RangeEnd::Until(_))
     }
 
     /// The length of the end in etcd's wire form. Unit: bytes.
-    #[must_use]
     pub fn end_size(&self) -> usize {
         match &self.end {
             RangeEnd::Single => 0,

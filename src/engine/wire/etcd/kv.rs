@@ -71,13 +71,11 @@ impl Ord for Value {
 
 impl Value {
     /// The value of no bytes: what a tombstone and a pair read with `keys_only` hold.
-    #[must_use]
     pub fn empty() -> Self {
         Value::Text(Arc::default())
     }
 
     /// How many bytes the value takes in a request and in the store's size. Unit: bytes.
-    #[must_use]
     pub fn size(&self) -> usize {
         match self {
             Value::Text(text) => text.len(),
@@ -103,19 +101,16 @@ impl Value {
     }
 
     /// The object that was written at a revision, with that as its version; none in a text.
-    #[must_use]
     pub fn object_at(&self, revision: Revision) -> Option<Object> {
         self.as_object().map(|object| versioned(object.clone(), revision))
     }
 
     /// Whether the value has no bytes.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.size() == 0
     }
 
     /// The text, where the value is one.
-    #[must_use]
     pub fn as_text(&self) -> Option<&str> {
         match self {
             Value::Text(text) => Some(text),
@@ -124,7 +119,6 @@ impl Value {
     }
 
     /// The object, where the value is one. An Event lacks its version; see [`Self::object_at`].
-    #[must_use]
     pub fn as_object(&self) -> Option<&Object> {
         match self {
             Value::Text(_) => None,
@@ -134,7 +128,6 @@ impl Value {
     }
 
     /// With which provider and key the value is encrypted; none for what everybody can read.
-    #[must_use]
     pub fn seal(&self) -> Option<&Key> {
         match self {
             Value::Text(_) | Value::Object(_) => None,
@@ -203,7 +196,6 @@ pub struct KeyValue {
 
 impl KeyValue {
     /// What a deletion leaves behind in history: only the key and the revision of its end.
-    #[must_use]
     pub fn tombstone(key: Key, revision: Revision) -> Self {
         KeyValue {
             key,
@@ -216,7 +208,6 @@ impl KeyValue {
     }
 
     /// Whether this marks the deletion of the key rather than a value.
-    #[must_use]
     pub fn is_tombstone(&self) -> bool {
         self.version == 0
     }

@@ -17,7 +17,6 @@ pub(crate) const fn member_id(number: u64, applied: u64) -> u64 {
 
 /// The number of the machine, from 1, of the member with a Raft id: the 2 of `etcd-2`.
 #[doc(hidden)]
-#[must_use]
 pub const fn member_number(id: u64) -> u64 {
     id & ((1 << NUMBER_BITS) - 1)
 }

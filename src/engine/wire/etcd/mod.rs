@@ -110,7 +110,6 @@ pub enum EtcdReply {
 
 impl EtcdIn {
     /// The message's name, as traces and diagrams show it.
-    #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
             EtcdIn::Client { .. } => "EtcdRequest",

@@ -26,13 +26,11 @@ pub struct Command {
 
 impl Command {
     /// A command with its number.
-    #[must_use]
     pub fn new(id: u64, mutation: Mutation) -> Self {
         Command { id, size: mutation.wire_size(), mutation }
     }
 
     /// What a log entry with it weighs. Unit: bytes.
-    #[must_use]
     pub const fn size(&self) -> usize {
         self.size
     }
@@ -69,7 +67,6 @@ impl Mutation {
     /// and what a log entry weighs on a link and a disk. Unit: bytes.
     ///
     /// Counts the protocol-buffer fields of the request, not the envelope around it.
-    #[must_use]
     pub fn wire_size(&self) -> usize {
         size::of(self)
     }

@@ -87,7 +87,6 @@ pub struct RangeFilter {
 
 impl RangeFilter {
     /// Whether nothing is filtered.
-    #[must_use]
     pub fn is_none(&self) -> bool {
         *self == RangeFilter::default()
     }
@@ -120,7 +119,6 @@ pub struct RangeRequest {
 
 impl RangeRequest {
     /// A linearizable read of the whole interval, now, in key order.
-    #[must_use]
     pub fn new(range: KeyRange) -> Self {
         RangeRequest {
             range,
@@ -155,7 +153,6 @@ pub struct PutRequest {
 
 impl PutRequest {
     /// A plain put without a lease.
-    #[must_use]
     pub fn new(key: impl Into<Key>, value: impl Into<Value>) -> Self {
         PutRequest {
             key: key.into(),
@@ -179,7 +176,6 @@ pub struct DeleteRangeRequest {
 
 impl DeleteRangeRequest {
     /// A deletion that does not ask for the deleted pairs.
-    #[must_use]
     pub fn new(range: KeyRange) -> Self {
         DeleteRangeRequest { range, prev_kv: false }
     }

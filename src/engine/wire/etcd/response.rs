@@ -25,7 +25,6 @@ pub struct ResponseHeader {
 
 impl ResponseHeader {
     /// A header that knows the revision only.
-    #[must_use]
     pub fn at(revision: Revision) -> Self {
         ResponseHeader { revision, member_id: 0, raft_term: 0 }
     }
@@ -70,7 +69,6 @@ pub enum EtcdResponse {
 
 impl EtcdResponse {
     /// The header, which every answer carries.
-    #[must_use]
     pub fn header(&self) -> &ResponseHeader {
         match self {
             EtcdResponse::Range(r) => &r.header,

@@ -20,7 +20,6 @@ const SHOWN: u64 = 48;
 /// Simplified: of an object only its texts are shown, in the order of its JSON, as `strings` would
 /// find them; the numbers and field tags between them are left out. A ciphertext is made of the key
 /// and its revision, never of what is in it, so nothing can be learnt from it; in its length, too.
-#[must_use]
 pub fn stored_bytes(pair: &KeyValue) -> String {
     match &pair.value {
         Value::Text(text) => text.to_string(),

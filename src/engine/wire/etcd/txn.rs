@@ -45,7 +45,6 @@ pub struct Compare {
 
 impl Compare {
     /// A guard on a single key.
-    #[must_use]
     pub fn new(key: impl Into<Key>, op: CompareOp, target: CompareTarget) -> Self {
         Compare { range: KeyRange { key: key.into(), end: RangeEnd::Single }, op, target }
     }
@@ -82,13 +81,11 @@ impl TxnRequest {
     ///
     /// A nested transaction counts as a change, whatever it holds.
     /// Source: etcd-io/etcd:server/etcdserver/txn/util.go, `IsTxnReadonly`.
-    #[must_use]
     pub fn is_read_only(&self) -> bool {
         self.operations().all(|op| matches!(op, RequestOp::Range(_)))
     }
 
     /// Whether every operation is a read that accepts the member's own, possibly stale, state.
-    #[must_use]
     pub fn is_serializable(&self) -> bool {
         self.operations().all(|op| matches!(op, RequestOp::Range(read) if read.serializable))
     }

@@ -57,7 +57,6 @@ pub struct WatchCreate {
 
 impl WatchCreate {
     /// A watcher for everything that will happen in the interval from now on.
-    #[must_use]
     pub fn new(range: KeyRange) -> Self {
         WatchCreate {
             watch_id: 0,
@@ -91,13 +90,11 @@ pub struct Event {
 
 impl Event {
     /// What happened.
-    #[must_use]
     pub fn kind(&self) -> EventType {
         if self.kv.is_tombstone() { EventType::Delete } else { EventType::Put }
     }
 
     /// Whether the change brought the key into being.
-    #[must_use]
     pub fn is_create(&self) -> bool {
         !self.kv.is_tombstone() && self.kv.create_revision == self.kv.mod_revision
     }
@@ -128,7 +125,6 @@ pub struct WatchResponse {
 
 impl WatchResponse {
     /// Whether this only tells how far the stream has come.
-    #[must_use]
     pub fn is_progress(&self) -> bool {
         self.events.is_empty() && !self.created && !self.canceled
     }

@@ -76,7 +76,6 @@ const DEFAULT_RUN_TIME: Span = Span::secs(1);
 
 impl AppModelOverrides {
     /// Returns `base` with these overrides applied.
-    #[must_use]
     pub fn over(&self, base: &AppModel) -> AppModel {
         AppModel {
             listens_after: self.listens_after.unwrap_or(base.listens_after),

@@ -158,7 +158,6 @@ impl Caveat {
 
     /// The sentence of a caveat about a controller of a dumped cluster; `None` for any other.
     #[doc(hidden)]
-    #[must_use]
     pub fn dump_controller_text(&self, objects: &str, lang: Lang) -> Option<String> {
         let has_field = |field: &str| self.turn == CaveatKind::Brings && self.field == field;
         let (_, text) = TEXTS.iter().find(|(field, _)| has_field(field))?;

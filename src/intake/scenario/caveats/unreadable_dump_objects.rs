@@ -39,14 +39,12 @@ pub(in crate::scenario) fn skipped_object_caveats(diagnostics: &Diagnostics) -> 
 impl Caveat {
     /// Whether it is about objects of a dump that could not be read.
     #[doc(hidden)]
-    #[must_use]
     pub fn is_left_out(&self) -> bool {
         self.skipped_count > 0
     }
 
     /// The sentence of a caveat about objects of a dump that could not be read; `None` for any other.
     #[doc(hidden)]
-    #[must_use]
     pub fn skipped_objects_text(&self, lang: Lang) -> Option<String> {
         let count = self.skipped_count.to_string();
         let args = [("count", &count), ("kind", &self.field), ("object", &self.object)];

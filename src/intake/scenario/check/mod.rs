@@ -44,7 +44,6 @@ pub use crate::aliases::scenario_check::*;
 
 /// Whether controllers create objects of this kind, so that their names cannot be checked before a run.
 #[doc(hidden)]
-#[must_use]
 pub const fn is_created_by_controllers(kind: Kind) -> bool {
     matches!(
         kind,

@@ -9,7 +9,6 @@ use crate::texts::diagnostics::{SecondaryLabel, contradictions};
 
 impl ScenarioChecker<'_> {
     /// Maps a process target to its machine. Other targets are unchanged.
-    #[must_use]
     pub fn machine_of(&self, target: &FaultTarget) -> FaultTarget {
         match target {
             FaultTarget::Kubelet(name) | FaultTarget::Runtime(name) | FaultTarget::Proxy(name) => {

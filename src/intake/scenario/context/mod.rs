@@ -95,14 +95,12 @@ impl<'r> StepContext<'r> {
     }
 
     /// Executes a step and returns its deferred actions.
-    #[must_use]
     pub fn act(mut self, action: &Action) -> Vec<(Span, DeferredAction)> {
         action.carry_out(&mut self);
         self.deferred
     }
 
     /// Executes a deferred action and returns any further ones.
-    #[must_use]
     pub fn go_on(mut self, deferred: DeferredAction) -> Vec<(Span, DeferredAction)> {
         match deferred {
             DeferredAction::End(description, ending) => ending.execute(description, &mut self),

@@ -40,13 +40,11 @@ macro_rules! properties {
             pub const ALL: &[Property] = &[$(Property::$variant),+];
 
             /// The stable name used in scenarios.
-            #[must_use]
             pub const fn name(self) -> &'static str {
                 match self { $(Property::$variant => $name,)+ }
             }
 
             /// A description of the property, as a clause.
-            #[must_use]
             pub const fn text(self) -> LocalizedText {
                 match self { $(Property::$variant => LocalizedText { tr: $tr, en: $en },)+ }
             }
@@ -88,7 +86,6 @@ properties! {
 impl Guarantee {
     /// The named property. Always `Some` once the scenario has been checked.
     #[doc(hidden)]
-    #[must_use]
     pub fn property(&self) -> Option<Property> {
         Property::ALL.iter().copied().find(|property| property.name() == self.name.value)
     }

@@ -26,7 +26,6 @@ pub struct FaultTargets {
 
 impl FaultTargets {
     /// Collects the targets of a plan.
-    #[must_use]
     pub fn of(plan: &Plan) -> FaultTargets {
         let cluster = &plan.cluster;
         let mut zones: Vec<String> = cluster.nodes.iter().filter_map(|n| n.zone.clone()).collect();

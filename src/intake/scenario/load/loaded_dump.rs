@@ -51,20 +51,17 @@ impl LoadedDump {
     }
 
     /// The dump's file names.
-    #[must_use]
     pub fn names(&self) -> &[String] {
         &self.names
     }
 
     /// The objects and the inferred program behavior.
-    #[must_use]
     pub fn snapshot(&self) -> &InitialSnapshot {
         &self.dump.snapshot
     }
 
     /// Empty placeholders for the ConfigMaps, Secrets and ServiceAccounts that `applied` needs and the dump
     /// omits.
-    #[must_use]
     pub fn placeholders_for(&self, applied: &[Object]) -> Vec<Object> {
         const KINDS: [Kind; 3] = [Kind::ConfigMap, Kind::Secret, Kind::ServiceAccount];
         let existing =

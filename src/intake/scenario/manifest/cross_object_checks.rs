@@ -164,7 +164,6 @@ fn format_reference(target: &CrossVersionObjectReference) -> String {
 }
 
 /// Whether the Service selects this pod or this workload's pods.
-#[must_use]
 pub fn selects(service: &Service, object: &Object) -> bool {
     let selector = &service.spec.selector;
     template_labels(object).is_some_and(|(namespace, labels)| {

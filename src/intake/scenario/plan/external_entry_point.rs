@@ -24,7 +24,6 @@ pub struct ExternalEntryPoint {
 impl Plan {
     /// The Ingress or route through which a client reaches an unexposed Service. `None` if the client
     /// specifies its own path or there is no controller.
-    #[must_use]
     pub fn entry(&self, client: &Traffic) -> Option<ExternalEntryPoint> {
         let objects: Vec<&Object> = self.all_objects().collect();
         ExternalEntryPoint::for_client(client, &objects)

@@ -74,7 +74,6 @@ pub enum Rate {
 
 impl Rate {
     /// Converts the rate to the engine's representation. `even` spaces requests evenly.
-    #[must_use]
     pub fn curve(&self, even: bool) -> RateCurve {
         let points = |list: &[Spanned<RatePoint>]| {
             list.iter().map(|point| (point.value.at.0, point.value.rps.0)).collect()

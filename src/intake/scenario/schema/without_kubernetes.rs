@@ -92,7 +92,6 @@ impl ManualContainers {
 
 impl BeforeKubernetes {
     /// The total number of containers for a given machine count.
-    #[must_use]
     pub fn count(&self, machines: usize) -> usize {
         let hosts =
             |run: &ManualContainers| if run.on.is_empty() { machines } else { run.on.len() };
@@ -102,7 +101,6 @@ impl BeforeKubernetes {
     }
 
     /// Assigns each container to one of `machines`.
-    #[must_use]
     pub fn plan(&self, machines: &[String]) -> hosts::ManualDeployment {
         let all = self.containers.iter().flat_map(|run| {
             run.names(machines).map(|(machine, name)| hosts::ManualContainer {

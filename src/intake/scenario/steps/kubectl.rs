@@ -66,7 +66,6 @@ impl RunKubectl {
 
     /// The command line, as the timeline shows it.
     #[doc(hidden)]
-    #[must_use]
     pub fn line(&self) -> String {
         let args = self.command.value.trim();
         format!("kubectl {}", args.strip_prefix("kubectl ").unwrap_or(args))

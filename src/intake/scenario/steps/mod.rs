@@ -102,7 +102,6 @@ macro_rules! actions {
 
             /// The condition that the action starts or ends.
             #[doc(hidden)]
-            #[must_use]
             pub fn effect(&self) -> StepEffect {
                 match self {
                     $(Action::$fault(act) => act.effect(),)+
@@ -111,7 +110,6 @@ macro_rules! actions {
             }
 
             /// The action's target in scenario syntax; empty if it has none.
-            #[must_use]
             pub fn whom(&self) -> String {
                 match self {
                     $(Action::$fault(act) => act.whom(),)+
@@ -152,7 +150,6 @@ macro_rules! actions {
             }
 
             /// Simpler variants of a fault, for shrinking. Empty for other actions.
-            #[must_use]
             pub fn simpler(&self) -> Vec<Action> {
                 match self {
                     $(Action::$fault(it) => {
@@ -163,7 +160,6 @@ macro_rules! actions {
             }
 
             /// Formats a fault in scenario syntax. Returns `None` for other actions.
-            #[must_use]
             pub fn written(&self) -> Option<String> {
                 match self {
                     $(Action::$fault(fault) => Some(fault.written()),)+
@@ -172,7 +168,6 @@ macro_rules! actions {
             }
 
             /// The menu actions available for the selected item, in declaration order.
-            #[must_use]
             pub fn offers(on: &SelectedTarget) -> Vec<OfferedAction> {
                 let all = [$(<$fault_type>::offers(on),)+ $(<$step_type>::offers(on)),+];
                 all.into_iter().flatten().collect()
@@ -251,14 +246,12 @@ actions! {
 }
 
 /// Returns the display name for an action keyword, or the keyword itself if it is unknown.
-#[must_use]
 pub fn action_label(word: &str, lang: Lang) -> &str {
     let index = Action::WORDS.iter().position(|keyword| *keyword == word);
     index.map_or(word, |index| Action::NAMES[index].template(lang))
 }
 
 /// Looks up the description of a fault or recovery by its name in traces.
-#[must_use]
 pub fn fault_description(name: &str) -> Option<&'static FaultDescription> {
     Action::TOLD.iter().copied().flatten().find(|description| description.name == name)
 }

@@ -44,7 +44,6 @@ pub struct SendRequest {
 impl SendRequest {
     /// The step for a request whose body is JSON.
     #[doc(hidden)]
-    #[must_use]
     pub fn of(request: &Request) -> SendRequest {
         let Caller { credential, impersonate_user, impersonate_groups } = request.caller.clone();
         let (user, token) = match credential {
@@ -69,7 +68,6 @@ impl SendRequest {
 
     /// The request that this step sends.
     #[doc(hidden)]
-    #[must_use]
     pub fn request(&self) -> Request {
         let credential = match (&self.token, &self.user) {
             (Some(token), _) if token.is_empty() => Credential::Anonymous,
@@ -92,7 +90,6 @@ impl SendRequest {
 
     /// Formats the step in scenario syntax.
     #[doc(hidden)]
-    #[must_use]
     pub fn written(&self) -> String {
         let mut text =
             format!("request(method: {:?}, path: {:?}", self.method.value, self.path.value);

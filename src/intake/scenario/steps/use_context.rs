@@ -102,7 +102,6 @@ impl UseContext {
 
     /// The credentials of this context, if it is set up at `now`.
     #[doc(hidden)]
-    #[must_use]
     pub fn login(&self, now: SimTime) -> Login {
         let acts_as = self.acts_as.as_ref().map(|user| ActsAs {
             user: user.as_str().into(),

@@ -24,7 +24,6 @@ pub enum ControlPlaneOutage {
 }
 
 /// The most severe current outage. Always `None` without Kubernetes.
-#[must_use]
 pub fn control_plane_outage(run: &Run) -> Option<ControlPlaneOutage> {
     let (sim, world) = (run.sim(), run.sim().world());
     let (directory, counts) = (world.directory(), world.directory().counts());

@@ -30,7 +30,6 @@ impl Run {
 
     /// Whether the report needs dropped facts and therefore a replay that keeps them.
     #[doc(hidden)]
-    #[must_use]
     pub fn lacks_facts(&self) -> bool {
         self.seen().is_some_and(|observation| observation.facts.is_incomplete()) && {
             let report = self.report();

@@ -50,7 +50,6 @@ impl InFlightSteps {
 impl Run {
     /// The environment for the REST layer, which adds `time_offset` seconds to every timestamp.
     #[doc(hidden)]
-    #[must_use]
     pub fn rest_env(&self, time_offset: i64) -> RestContext<'_> {
         RestContext { sim: &self.sim, plan: &self.plan, time_offset }
     }

@@ -5,7 +5,6 @@ use super::Run;
 impl Run {
     /// Whether an invariant or a guarantee is broken already, so that a search can stop here.
     #[doc(hidden)]
-    #[must_use]
     pub fn has_violation(&self) -> bool {
         self.guarantees.as_ref().is_some_and(|guarantees| guarantees.any_broken())
             || self.broken_properties().iter().any(|broken| broken.excuse.is_none())

@@ -46,7 +46,6 @@ pub fn object_of(expectation: &Expectation) -> Option<&ObjectRef> {
 }
 
 /// The Service whose addresses an expectation is about: `("shop", "web")`.
-#[must_use]
 pub fn service_of(expectation: &Expectation) -> Option<(&str, &str)> {
     let Expectation::Settles(settles) = expectation else { return None };
     let Predicate::Endpoints(spec) = &settles.that else { return None };

@@ -126,7 +126,6 @@ impl<'s> CreatedObjects<'s> {
 /// A caveat that leaves the run inconclusive even if everything goes well. It is known before the run
 /// has ended.
 #[doc(hidden)]
-#[must_use]
 pub fn unconditional_caveat(plan: &Plan) -> Option<&Caveat> {
     plan.doubts.iter().filter(|caveat| caveat.turn != CaveatKind::Brings).find(|caveat| {
         plan.is_bare || plan.expect.iter().any(|expected| caveat.turns(&expected.value, false))

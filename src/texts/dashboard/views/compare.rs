@@ -42,7 +42,6 @@ crate::texts! {
 
 impl BranchChangeText {
     /// Selects the message for a changed flag.
-    #[must_use]
     pub fn of_flag(flag: &str) -> BranchChangeText {
         match flag {
             "default-unreachable-toleration-seconds" => BranchChangeText::Unreachable,

@@ -35,7 +35,6 @@ pub type DomainCounts = (OrderedMap<Str, i64>, [i64; 2]);
 
 impl FilterState {
     /// The counts of each constraint, by topology value name.
-    #[must_use]
     pub fn counts(&self, topology: &TopologyIndex) -> Vec<DomainCounts> {
         let summarize = |counted: &CountedConstraint| {
             let present = counted.domains.counted();
