@@ -13,7 +13,6 @@ use std::sync::{Arc, LazyLock};
 
 use serde_json::{Map, Value};
 
-use super::base64;
 use super::deployment::{RollingUpdate, StrategyType};
 use super::horizontal_pod_autoscaler::{
     HorizontalPodAutoscalerSpec, MetricSpec, MetricTarget, ResourceMetric, ScalingBehavior,
@@ -25,7 +24,7 @@ use super::unsimulated_fields::RawFields;
 use super::well_known_constants::CPU;
 use super::{
     Container, Deployment, EndpointSlice, HorizontalPodAutoscaler, IntOrString, Labels, Namespace,
-    Pod, PodSpec, ReplicaSet, Secret, Service, Str,
+    Pod, PodSpec, ReplicaSet, Secret, Service, Str, base64,
 };
 
 const TCP: Str = arcstr::literal!("TCP");

@@ -13,13 +13,11 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::gateway;
-use super::interned_custom_kinds;
 use super::kind_behavior::Describe;
 use super::kind_metadata::{KindMetadata, facts};
 use super::meta::Str;
 use super::printer_columns::{self, ColumnHeading};
-use super::unstructured_columns;
+use super::{gateway, interned_custom_kinds, unstructured_columns};
 
 /// Calls `$macro` with these arguments and the two lists.
 macro_rules! each_kind {

@@ -13,11 +13,10 @@ use super::kind::{Kind, each_kind};
 use super::kind_behavior::{Describe, WorkloadProgress};
 use super::meta::{ObjectKey, ObjectMeta, Time};
 use super::pod::{PodSpec, PodTemplateSpec};
-use super::printer_columns;
 use super::unsimulated_fields::{self, RawFields};
 use super::unstructured::Unstructured;
-use super::unstructured_columns;
 use super::validation::FieldError;
+use super::{printer_columns, unstructured_columns};
 
 /// The common interface of all typed kinds.
 pub trait Resource:

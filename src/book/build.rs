@@ -13,13 +13,10 @@ use crate::texts::book_pages::{BookPageText, BookThemeText};
 use crate::texts::{Key as _, Lang};
 
 use super::browser_links::LinkTargets;
-use super::dashboard_page;
 use super::directive_expansion::{add_glossary_anchors, escape, expand, render_chapter};
-use super::html_postprocess;
 use super::minify::minify_html;
-use super::search;
 use super::source_loader::{BookSources, list_files, page_name};
-use super::web_engine;
+use super::{dashboard_page, html_postprocess, search, web_engine};
 
 /// The mdBook configuration. Its search is disabled because it does not support Turkish.
 const CONFIG: &str = r#"

@@ -2,15 +2,14 @@
 
 use serde::Deserialize;
 
-use crate::scenario::Loaded;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::expect::predicate::{PodsPredicate, Predicate};
-use crate::scenario::ron;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::source::SourceFiles;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::{Loaded, ron};
 
 use super::distribution_figures::DistributionFigureSpec;
 use super::figure_stills::LiveFigureSpec;

@@ -4,11 +4,9 @@ use std::sync::Arc;
 
 use crate::lab::{ExpectationOutcome, Run, RunOptions};
 use crate::narration::{number_format, observed_values, verdict};
-use crate::scenario::Overrides;
 use crate::scenario::insert_source_entry::with_entries;
-use crate::scenario::load;
-use crate::scenario::render_diagnostics;
 use crate::scenario::source::{ReadError, Sources};
+use crate::scenario::{Overrides, load, render_diagnostics};
 use crate::texts::Lang;
 
 #[doc(hidden)]

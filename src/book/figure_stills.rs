@@ -7,12 +7,11 @@ use crate::scenario::scalar_types::Duration;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
 
-use super::BookError;
 use super::chapter_ron_schema::ChapterSpec;
-use super::figure_html;
 use super::run_cache::ChapterResults;
 use super::scenario_measurements::load_plan;
 use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
+use super::{BookError, figure_html};
 
 /// A live figure.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

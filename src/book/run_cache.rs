@@ -5,17 +5,15 @@ use std::collections::BTreeMap;
 
 use crate::texts::Lang;
 
-use super::BookError;
 use super::animation_model::{RecordedAnimation, record_animation};
 use super::chapter_ron_schema::{AnimationSpec, ChapterSpec, MeasuredNumber, SliderSpec};
-use super::interactive_widgets;
 use super::kubectl_transcripts::Transcripts;
 use super::listings::Listings;
-use super::scenario_input_values;
 use super::scenario_measurements::{load_plan, measure};
 use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
 use super::static_cluster_picture::{DrawingSpec, RecordedDrawing, record_drawing, render_figure};
 use super::turkish_numbers::update_phrase_in;
+use super::{BookError, interactive_widgets, scenario_input_values};
 
 #[doc(hidden)]
 pub use crate::aliases::run_cache::*;

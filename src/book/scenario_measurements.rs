@@ -8,16 +8,14 @@ use std::sync::Arc;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{ExpectationOutcome, Run, RunOptions, event_matches};
 use crate::observe::{Fact, FactKind, Observation};
-use crate::scenario::Overrides;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::expect::sometime::Sometime;
-use crate::scenario::load;
 use crate::scenario::plan::Plan;
-use crate::scenario::render_diagnostics;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::Sources;
 use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::{Overrides, load, render_diagnostics};
 use crate::texts::Lang;
 use crate::wire::Note;
 

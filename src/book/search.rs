@@ -6,8 +6,7 @@
 //! them, both sides are folded ([`fold`]), so `dugum` finds `düğüm`. `theme/arama.js` implements the same
 //! rules in the browser.
 
-use std::collections::BTreeMap;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 

@@ -7,15 +7,13 @@ use crate::course::chapter::{self, FrontMatter};
 use crate::course::course_note_corrections::{self, Correction};
 use crate::course::quiz::{self, Quiz};
 use crate::course::topic_to_run_table::{self, TopicRow};
-use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Severity;
-use crate::scenario::render_diagnostics;
 use crate::scenario::source::{ReadError, Sources};
+use crate::scenario::{Loaded, render_diagnostics};
 use crate::texts::book_pages::TranslationCheckText;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
 
-use super::BookError;
 use super::chapter_ron_schema::{self, ChapterSpec};
 use super::chapter_structure_check::{check_directives, structure_problems};
 use super::claim_verification::{ClaimResult, verify_claims};
@@ -24,8 +22,8 @@ use super::hardcoded_number_check::{REASONS, find_hardcoded_in};
 use super::listings::Listings;
 use super::page_selection::RunCounter;
 use super::run_cache::ChapterResults;
-use super::search;
 use super::topic_coverage::{check_topic_runs, check_topic_section, uncovered};
+use super::{BookError, search};
 
 #[doc(hidden)]
 pub use crate::aliases::source_loader::*;

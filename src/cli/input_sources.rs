@@ -19,10 +19,9 @@ use crate::scenario::load::{KUSTOMIZED, is_manifest, looks_like_scenario};
 use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::text_encoding::{DecodedFile, decode};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::CliMessage;
 use crate::texts::output_files::OutputFileText;
+use crate::texts::{Key as _, Lang};
 
 use super::output::io_error_messages::describe_io_error;
 use super::output::progress::ProgressLine;

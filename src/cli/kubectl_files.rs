@@ -9,10 +9,9 @@ use std::path::Path;
 use crate::scenario::limits::OBJECT_BYTES;
 use crate::scenario::load::is_manifest;
 
-use crate::cli::editor_command;
 use crate::cli::environment::env_var;
 use crate::cli::output::{atomic_write, owner_only_file};
-use crate::cli::read_text_file;
+use crate::cli::{editor_command, read_text_file};
 
 /// The names and contents of files, or kubectl's error message.
 pub(crate) type KubectlFileResult = Result<Vec<(String, Vec<u8>)>, String>;

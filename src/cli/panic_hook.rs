@@ -5,13 +5,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::lab::running_seed;
 use crate::scenario::Overrides;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::CliMessage;
 use crate::texts::sweep_panics::SweepPanicText;
+use crate::texts::{Key as _, Lang};
 
 use super::exit_codes::CliExit;
-use super::{output::console, tui::terminal_setup};
+use super::output::console;
+use super::tui::terminal_setup;
 use crate::cli::prepared_run::{command_line, rerun_command};
 
 /// The input of the current sweep. It is global because the panic hook takes no user data.

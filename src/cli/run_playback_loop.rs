@@ -2,8 +2,7 @@
 
 use crate::kernel::SimTime;
 use crate::lab::{CHECKPOINT_EVERY, Checkpoint, Run, checkpoint};
-use crate::observe::FactId;
-use crate::observe::Observation;
+use crate::observe::{FactId, Observation};
 
 use super::output::progress::ProgressIndicator;
 

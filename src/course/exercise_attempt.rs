@@ -127,7 +127,8 @@ pub fn grade_with_seed(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::{exercise, grading::load_embedded};
+    use crate::course::exercise;
+    use crate::course::grading::load_embedded;
     use crate::lab::{RunOptions, Timeline};
     use crate::narration::failure_cause;
 

@@ -12,9 +12,8 @@ use crate::scenario::schema::Step;
 use crate::scenario::source::Sources;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{Loaded, ScenarioExtras, check_with_extras};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::course::CourseMessage;
+use crate::texts::{Key as _, Lang};
 
 use super::exercise_attempt::first_seed;
 use super::exercise_files::{ExerciseSources, HIDDEN_SCENARIO_FILE};
@@ -23,8 +22,10 @@ use super::exercise_translation::load_english;
 use super::grading::{self, Submission, grade_seeds, grade_submission};
 use super::grading_cases::trials;
 use super::grading_texts::GradingMessage;
-use super::incident_journal;
-use super::{chapter, embedded_assets, prediction_checks, quiz, ron_loader, solution_variants};
+use super::{
+    chapter, embedded_assets, incident_journal, prediction_checks, quiz, ron_loader,
+    solution_variants,
+};
 
 #[doc(hidden)]
 pub use crate::aliases::exercise_author_checks::*;

@@ -4,8 +4,9 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::kernel::SimTime;
-use crate::lab::narrow_to_deciding_part;
-use crate::lab::{ExpectationFailure, ExpectationOutcome, Run, RunOptions, each};
+use crate::lab::{
+    ExpectationFailure, ExpectationOutcome, Run, RunOptions, each, narrow_to_deciding_part,
+};
 use crate::narration::{
     expectations, fact_sentence, failure_cause, number_format, observed_values,
 };
@@ -15,16 +16,14 @@ use crate::scenario::plan::Plan;
 use crate::scenario::schema::{Scenario, Step};
 use crate::scenario::source::Sources;
 use crate::scenario::{Loaded, Overrides, load};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::course::CourseMessage;
+use crate::texts::{Key as _, Lang};
 
 use super::exercise_schema::{Exercise, ScenarioPart};
 use super::grading_runs::run_checks_and_rules;
 use super::learner_answers::{self, LearnerAnswers};
-use super::prediction_checks;
 use super::ron_loader::RonLoader;
-use super::{embedded_assets, exercise_files};
+use super::{embedded_assets, exercise_files, prediction_checks};
 
 #[doc(hidden)]
 pub use crate::aliases::grading::*;

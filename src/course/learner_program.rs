@@ -16,9 +16,8 @@ use crate::scenario::action_with_objects;
 use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::learner_program::LearnerProgramMessage;
+use crate::texts::{Key as _, Lang};
 
 use super::embedded_assets;
 use super::exercise_schema::Exercise;

@@ -13,10 +13,8 @@ use crate::scenario::scalar_types::Ratio;
 use crate::scenario::source::Sources as _;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{Overrides, load};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::course::CourseMessage;
-use crate::texts::{decimal, fold};
+use crate::texts::{Key as _, Lang, decimal, fold};
 
 use super::exercise_schema::{
     EventCountQuery, Exercise, ExerciseQuestion, ExpectedAnswer, Tolerance,

@@ -2,12 +2,11 @@
 
 use serde::de::DeserializeOwned;
 
-use crate::scenario::Loaded;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
-use crate::scenario::ron;
 use crate::scenario::source::{FileId, ReadError, SourceFiles, Sources};
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
+use crate::scenario::{Loaded, ron};
 use crate::texts::Key as _;
 use crate::texts::diagnostics::unreadable_files as file_texts;
 

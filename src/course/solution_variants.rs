@@ -3,9 +3,8 @@
 
 use serde::Deserialize;
 
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::course::CourseMessage;
+use crate::texts::{Key as _, Lang};
 
 use super::exercise_attempt::first_seed;
 use super::exercise_schema::{Exercise, TextEdit};

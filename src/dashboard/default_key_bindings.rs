@@ -4,9 +4,8 @@
 //! On a Turkish keyboard `[ ] { } \ | ~ # @` need AltGr, so no command is bound only to those. A key has the
 //! same meaning in every view.
 
-use crate::texts::LocalizedText;
 use crate::texts::dashboard::command_labels as words;
-use crate::texts::fold;
+use crate::texts::{LocalizedText, fold};
 
 use super::key_press::{Key, KeyPress};
 

@@ -11,11 +11,9 @@ use crate::course::grading::{CheckResult, Submission};
 use crate::course::learner_answers::LearnerAnswer;
 use crate::course::{Exercise, ExerciseAttempt, ExerciseRecord, ExerciseState, embedded_assets};
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::decimal;
 use crate::texts::incidents::IncidentText;
+use crate::texts::{Key as _, Lang, decimal};
 
 use super::effective_keymap::MessageFormatter;
 use super::lesson_panel::paragraphs;

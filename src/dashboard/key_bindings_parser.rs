@@ -8,15 +8,14 @@
 use serde::Deserialize;
 
 use crate::kernel::OrderedMap;
-use crate::scenario::Loaded;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::format_version::NewerFormatVersion;
-use crate::scenario::ron;
 use crate::scenario::source::{FileId, SourceFiles, SourceLocation, Span};
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::{Loaded, ron};
 use crate::texts::diagnostics::{SecondaryLabel, key_bindings as codes, ron_syntax as ron_codes};
 use crate::texts::{LocalizedText, fold};
 

@@ -6,10 +6,9 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::TimeMarker;
 use crate::narration::number_format;
 use crate::scenario::schema::Bookmark;
-use crate::texts::Key as _;
 use crate::texts::dashboard::general::DashboardText;
 use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::{Lang, fold};
+use crate::texts::{Key as _, Lang, fold};
 
 use super::effective_keymap::MessageFormatter;
 use super::page_model::{Block, Page, PassageView, Role, Target, Text};

@@ -10,9 +10,8 @@ use crate::kernel::SimTime;
 use crate::lab::MarkKind;
 use crate::narration::number_format;
 use crate::observe::ResponseCounts;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::texts::{Key as _, Lang};
 
 use super::page_model::{Page, SizeTier, Text};
 use super::picture::Headline;

@@ -5,8 +5,7 @@
 
 use crate::api::ObjectKey;
 use crate::cluster::{ActorRole, Directory};
-use crate::kernel::Slot;
-use crate::kernel::{OrderedMap, SimTime};
+use crate::kernel::{OrderedMap, SimTime, Slot};
 use crate::wire::FaultEffect;
 
 use super::facts::FactId;

@@ -2,16 +2,8 @@
 //!
 //! All values are integers; percentages are computed for display.
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::Resource as _;
-use crate::api::Str;
-use crate::kernel::NoteRecord;
-use crate::kernel::SimTime;
-use crate::kernel::Span;
-use crate::kernel::{Chunks, OrderedMap, OrderedSet};
+use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _, Str};
+use crate::kernel::{Chunks, NoteRecord, OrderedMap, OrderedSet, SimTime, Span};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole, RequestLost, RequestNote};
 

@@ -1,18 +1,11 @@
 //! Builds causal chains from a fact back to its root cause.
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::PodDisruptionBudget;
-use crate::api::PodPhase;
-use crate::api::Resource as _;
+use crate::api::{Kind, Object, ObjectKey, Pod, PodDisruptionBudget, PodPhase, Resource as _};
 use crate::kernel::SimTime;
 use crate::wire::Note;
 
-use super::Observation;
-use super::describe_fact;
 use super::facts::{Fact, FactId, FactKind, Facts};
+use super::{Observation, describe_fact};
 
 /// A fact in a causal chain and its distance from the start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,20 +7,11 @@ mod snapshot_restore;
 
 use std::sync::Arc;
 
-use crate::api::EndpointSlice;
-use crate::api::KeyRef;
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::PodPhase;
-use crate::api::Resource;
-use crate::api::Str;
-use crate::api::Uid;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
-use crate::kernel::SimTime;
-use crate::kernel::SortedMap;
-use crate::kernel::{OrderedMap, SharedMap};
+use crate::api::{
+    EndpointSlice, KeyRef, Kind, Object, ObjectKey, Pod, PodPhase, Resource, Str, Uid,
+};
+use crate::kernel::{OrderedMap, SharedMap, SimTime, SortedMap};
 use crate::wire::etcd::{Revision, Value};
 use crate::wire::observer_notes::AppliedRevision;
 
@@ -400,10 +391,7 @@ fn as_pod(object: Option<&Object>) -> Option<&Pod> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Deployment;
-    use crate::api::ObjectMeta;
-    use crate::api::OwnerReference;
-    use crate::api::ReplicaSet;
+    use crate::api::{Deployment, ObjectMeta, OwnerReference, ReplicaSet};
 
     fn meta(name: &str, uid: u64, owner: Option<(Kind, u64)>) -> ObjectMeta {
         let reference = |(kind, uid): (Kind, u64)| OwnerReference {

@@ -1,10 +1,7 @@
 //! An incremental index of EndpointSlices by Service, which avoids scanning all slices.
 
-use crate::api::EndpointSlice;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Resource;
 use crate::api::service::SERVICE_NAME_LABEL;
+use crate::api::{EndpointSlice, Object, ObjectKey, Resource};
 use crate::kernel::SortedMap;
 
 /// A sorted set of (Service, EndpointSlice) keys.

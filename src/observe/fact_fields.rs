@@ -7,22 +7,11 @@ mod component_notes;
 mod etcd_restore_losses;
 mod network_rules;
 
-use crate::api::ConditionStatus;
-use crate::api::Deployment;
-use crate::api::EndpointSlice;
-use crate::api::Kind;
-use crate::api::Node;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::PodDisruptionBudget;
-use crate::api::ReplicaSet;
-use crate::api::Resource;
-use crate::api::ResourceQuota;
-use crate::api::Str;
-use crate::api::Time;
 use crate::api::service::SERVICE_NAME_LABEL;
-use crate::api::well_known_constants;
+use crate::api::{
+    ConditionStatus, Deployment, EndpointSlice, Kind, Node, Object, ObjectKey, Pod,
+    PodDisruptionBudget, ReplicaSet, Resource, ResourceQuota, Str, Time, well_known_constants,
+};
 use crate::cluster::Directory;
 
 use super::committed_state::ObjectChange;

@@ -7,23 +7,13 @@
 mod cause_inference;
 mod forgetting;
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Str;
 use crate::api::service::SERVICE_NAME_LABEL;
+use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::cluster::Directory;
-use crate::kernel::Event;
-use crate::kernel::EventId;
-use crate::kernel::NoteRecord;
-use crate::kernel::SharedMap;
-use crate::kernel::SimTime;
-use crate::kernel::Slot;
-use crate::kernel::{Chunks, OrderedMap};
-use crate::wire::Msg;
-use crate::wire::Note;
+use crate::kernel::{Chunks, Event, EventId, NoteRecord, OrderedMap, SharedMap, SimTime, Slot};
 use crate::wire::api::{ApiReply, CallId, WatchChange};
 use crate::wire::etcd::Revision;
+use crate::wire::{Msg, Note};
 
 use super::active_faults::UnresponsiveTracker;
 use super::api_call_boundaries::{request_id, response_id};

@@ -8,15 +8,8 @@
 //!
 //! Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3.
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::Pod;
-use crate::api::Resource;
-use crate::api::Str;
-use crate::api::well_known_constants;
-use crate::kernel::NoteRecord;
-use crate::kernel::SimTime;
-use crate::kernel::{EventId, KernelNote, OrderedMap, SharedMap, Slot};
+use crate::api::{Kind, Object, Pod, Resource, Str, well_known_constants};
+use crate::kernel::{EventId, KernelNote, NoteRecord, OrderedMap, SharedMap, SimTime, Slot};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 

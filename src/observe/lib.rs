@@ -109,22 +109,11 @@ pub use written_volume_data::Disks;
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::cluster::ActorRole;
-use crate::cluster::Cluster;
-use crate::cluster::Directory;
-use crate::kernel::Chunks;
-use crate::kernel::Detail;
-use crate::kernel::Event;
-use crate::kernel::KernelNote;
-use crate::kernel::NoteRecord;
-use crate::kernel::Observer;
-use crate::kernel::Sim;
-use crate::kernel::SimTime;
-use crate::kernel::Slot;
-use crate::wire::Msg;
-use crate::wire::Note;
+use crate::cluster::{ActorRole, Cluster, Directory};
+use crate::kernel::{Chunks, Detail, Event, KernelNote, NoteRecord, Observer, Sim, SimTime, Slot};
 use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote};
+use crate::wire::{Msg, Note};
 use invalidation_journal::{InvalidationJournal, JournalEntry};
 
 #[doc(hidden)]

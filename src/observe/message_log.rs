@@ -6,20 +6,9 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::kernel::DropReason;
-use crate::kernel::Event;
-use crate::kernel::EventId;
-use crate::kernel::KernelNote;
-use crate::kernel::NoteRecord;
-use crate::kernel::SimTime;
-use crate::kernel::Slot;
-use crate::raft::Body;
-use crate::raft::VoteKind;
-use crate::wire::Msg;
-use crate::wire::Note;
+use crate::api::{Kind, Object, ObjectKey};
+use crate::kernel::{DropReason, Event, EventId, KernelNote, NoteRecord, SimTime, Slot};
+use crate::raft::{Body, VoteKind};
 use crate::wire::api::{ApiOk, ApiReply, WatchChange};
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::cri::CriCall;
@@ -27,6 +16,7 @@ use crate::wire::etcd::{EtcdIn, PeerMessage};
 use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::observer_notes::CallNote;
 use crate::wire::traffic_client_messages::TrafficIn;
+use crate::wire::{Msg, Note};
 
 use super::timer_names::timer_name;
 

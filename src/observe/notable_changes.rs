@@ -1,12 +1,6 @@
 //! Decides which changes are worth reporting; a heartbeat is not.
 
-use crate::api::ConditionStatus;
-use crate::api::Kind;
-use crate::api::Node;
-use crate::api::Object;
-use crate::api::Pod;
-use crate::api::PodPhase;
-use crate::api::well_known_constants;
+use crate::api::{ConditionStatus, Kind, Node, Object, Pod, PodPhase, well_known_constants};
 use crate::cluster::{ActorRole, Directory};
 use crate::kernel::KernelNote;
 use crate::wire::Note;

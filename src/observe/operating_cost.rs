@@ -2,9 +2,7 @@
 //!
 //! The same rules apply with and without Kubernetes, so that the two can be compared.
 
-use crate::kernel::NoteRecord;
-use crate::kernel::SimTime;
-use crate::kernel::Span;
+use crate::kernel::{NoteRecord, SimTime, Span};
 use crate::wire::Note;
 use crate::wire::manual_deployment_messages::SET_UP_AT;
 use crate::wire::observer_notes::RequestNote;

@@ -4,13 +4,9 @@
 
 use std::borrow::Cow;
 
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::PodPhase;
-use crate::api::Quantity;
-use crate::api::Str;
 use crate::api::pod::RestartPolicy;
 use crate::api::pod_status::ContainerStatus;
+use crate::api::{ObjectKey, Pod, PodPhase, Quantity, Str};
 use crate::kernel::{OrderedSet, Shared, SharedMap, SortedMap};
 
 /// The health of a pod, according to its status.
@@ -286,12 +282,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::api::Condition;
-    use crate::api::ConditionStatus;
-    use crate::api::Container;
-    use crate::api::Time;
     use crate::api::pod_status::ContainerStateWaiting;
-    use crate::api::well_known_constants;
+    use crate::api::{Condition, ConditionStatus, Container, Time, well_known_constants};
     use crate::kernel::SimTime;
 
     const PHASES: [PodPhase; 5] = [

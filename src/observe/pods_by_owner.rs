@@ -2,16 +2,8 @@
 //!
 //! A Job with 20,000 completions keeps 20,000 pods, too many to count on every change.
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::ObjectMeta;
-use crate::api::Pod;
-use crate::api::PodPhase;
-use crate::api::Resource;
-use crate::api::Uid;
-use crate::kernel::SharedMap;
-use crate::kernel::SortedMap;
+use crate::api::{Kind, Object, ObjectKey, ObjectMeta, Pod, PodPhase, Resource, Uid};
+use crate::kernel::{SharedMap, SortedMap};
 
 type PhaseAndReady = (PodPhase, bool);
 

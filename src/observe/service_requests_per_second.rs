@@ -5,13 +5,9 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::api::Kind;
-use crate::api::Pod;
-use crate::api::Resource as _;
-use crate::api::Str;
+use crate::api::{Kind, Pod, Resource as _, Str};
 use crate::cluster::Directory;
-use crate::kernel::SimTime;
-use crate::kernel::{Chunks, OrderedMap};
+use crate::kernel::{Chunks, OrderedMap, SimTime};
 use crate::wire::observer_notes::RequestNote;
 
 use super::committed_state::CommittedState;

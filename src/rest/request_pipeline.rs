@@ -9,9 +9,9 @@ use crate::auth::{self, AuthenticatedUser};
 use crate::request_info::RequestInfo;
 use crate::resource_routing::{self, ResourceRoute};
 use crate::{
-    Handled, RestContext, content_negotiation, discovery, pods, read, resource_metrics, reviews,
+    Handled, RestContext, content_negotiation, discovery, health, pods, read, resource_metrics,
+    reviews, status_responses, version, watch,
 };
-use crate::{health, status_responses, version, watch};
 
 /// Answers a request from the current state of the cluster, which it does not change.
 pub fn handle(env: RestContext<'_>, request: &Request) -> Handled {

@@ -5,9 +5,8 @@
 //! Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go;
 //! kubernetes/apiextensions-apiserver:pkg/registry/customresource/tableconvertor/tableconvertor.go.
 
-use prova_engine::api::Time;
 use prova_engine::api::meta::EPOCH_UNIX_SECS;
-use prova_engine::api::{Kind, Object};
+use prova_engine::api::{Kind, Object, Time};
 use prova_protocol::{jsonpath, time};
 use serde_json::{Value, json};
 

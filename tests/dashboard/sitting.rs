@@ -2,12 +2,11 @@
 //!
 //! The tests act as the host and deliver its messages synchronously.
 
-use prova::course::embedded_assets;
 use prova::course::embedded_assets::WorkspaceSources;
 use prova::course::exercise_attempt::{MORE_SEEDS, attempt, grade_with_seed};
 use prova::course::exercise_schema::localized_exercise;
 use prova::course::grading::load_embedded;
-use prova::course::{ExerciseState, LearnerProgress, exercise, load_submission};
+use prova::course::{ExerciseState, LearnerProgress, embedded_assets, exercise, load_submission};
 use prova::dashboard::app::{App, DisplayOptions, Effect, GradingUpdate};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::kernel::SimTime;

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::Result;
 use crate::allowed::AllowedDifferences;
 use crate::client::{HttpsClient, Response};
 use crate::commands::{
@@ -14,11 +13,11 @@ use crate::commands::{
 };
 use crate::driver::{self, ControlPlane, TIMED_OUT};
 use crate::generators::GENERATORS;
-use crate::kinds;
 use crate::names::NameNormalizer;
 use crate::normalize::Normalizer;
 use crate::record::{self, CaseRecord};
 use crate::situation::{Detail, HttpRequest, TestCase};
+use crate::{Result, kinds};
 
 const REAL: &str = r#"= jobs:1 00000000
 > POST Job/work => 201

@@ -7,8 +7,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "threads and the environment are the subject")]
 
-use crate::common;
-use crate::side_by_side;
+use crate::{common, side_by_side};
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -5,8 +5,7 @@
 
 use serde::Deserialize;
 
-use crate::api::json_deserializer;
-use crate::api::{IntOrString, ObjectKey, Service, Str, Unstructured};
+use crate::api::{IntOrString, ObjectKey, Service, Str, Unstructured, json_deserializer};
 
 #[doc(hidden)]
 pub use crate::aliases::networking_ingress::*;

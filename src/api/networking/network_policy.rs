@@ -7,8 +7,7 @@ use core::net::IpAddr;
 
 use serde::Deserialize;
 
-use crate::api::json_deserializer;
-use crate::api::{IntOrString, LabelSelector, Labels, Pod, Str, Unstructured};
+use crate::api::{IntOrString, LabelSelector, Labels, Pod, Str, Unstructured, json_deserializer};
 
 #[doc(hidden)]
 pub use crate::aliases::networking_network_policy::*;

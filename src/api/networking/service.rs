@@ -5,18 +5,16 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::api::defaulting;
 use crate::api::intstr::IntOrString;
 use crate::api::kind_behavior::Describe;
 use crate::api::kind_metadata::{KindMetadata, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectKey, ObjectMeta, Str, Time};
 use crate::api::printer_columns::{self, Column};
-use crate::api::service_defaults;
 use crate::api::service_traffic::Hints;
 use crate::api::small_core_kinds::ObjectReference;
 use crate::api::validation::{self, FieldError};
-use crate::api::well_known_constants;
+use crate::api::{defaulting, service_defaults, well_known_constants};
 
 /// A stable name and address for changing pods.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -10,7 +10,8 @@ use crate::api::meta::{ObjectMeta, Str, Time};
 use crate::api::name_syntax::{is_label_value, label_key_errors};
 use crate::api::printer_columns::Column;
 use crate::api::resource_claims::DeviceId;
-use crate::api::validation::{FieldError, object_meta::LABEL_VALUE_ERROR};
+use crate::api::validation::FieldError;
+use crate::api::validation::object_meta::LABEL_VALUE_ERROR;
 
 const EFFECTS: [&str; 3] = ["NoExecute", "NoSchedule", "None"];
 

@@ -12,9 +12,8 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::api::device_taints::DeviceToleration;
-use crate::api::json_deserializer;
 use crate::api::pod::NodeSelector;
-use crate::api::{Kind, Object, ObjectKey, Pod, Str, Uid};
+use crate::api::{Kind, Object, ObjectKey, Pod, Str, Uid, json_deserializer};
 
 #[doc(hidden)]
 pub use crate::aliases::nodes_dra_resource_claims::*;

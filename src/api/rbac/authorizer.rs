@@ -7,8 +7,9 @@ use serde::Deserialize;
 
 use super::bindings::{RbacSubject, RbacUser, RoleBinding, RoleRef};
 use super::{PolicyRule, RequestTarget, bootstrap_policy};
-use crate::api::json_deserializer;
-use crate::api::{Kind, LabelSelector, Labels, Object, ObjectKey, RawFields, Str};
+use crate::api::{
+    Kind, LabelSelector, Labels, Object, ObjectKey, RawFields, Str, json_deserializer,
+};
 use crate::kernel::{OrderedMap, OrderedSet};
 
 type RoleRules = Arc<[PolicyRule]>;

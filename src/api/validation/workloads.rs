@@ -12,8 +12,7 @@ use crate::api::{Deployment, IntOrString, LabelSelector, PodTemplateSpec, Replic
 
 use super::object_meta::{check_annotations, check_labels};
 pub(crate) use super::pod::check_spec;
-use super::selector;
-use super::{FieldError, check_non_negative};
+use super::{FieldError, check_non_negative, selector};
 
 pub(crate) fn check_deployment(deployment: &Deployment, errors: &mut Vec<FieldError>) {
     let spec = &deployment.spec;

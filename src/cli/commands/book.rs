@@ -10,17 +10,15 @@ use indicatif::{ProgressBar, ProgressState, ProgressStyle};
 use crate::book::embedded_sources::UnpackedBook;
 use crate::book::source_loader::{BookCheckReport, BookSources};
 use crate::book::topic_coverage::{ROWS, covered_topics};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::book_command::{BookMessage, SiteMessage};
+use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{choices, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::number_format;
 use crate::cli::output::console::{CliScreen, Paint};
 use crate::cli::output::file_error::write_error;
-use crate::cli::shared_options;
+use crate::cli::{number_format, shared_options};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "book", alias: "kitap", define, run };

@@ -8,25 +8,22 @@ use serde_json::{Value, json};
 use crate::kernel::{OrderedSet, Span};
 use crate::lab::{OperatingCost, Run, Verdict};
 use crate::narration::verdict as words;
-use crate::scenario::Overrides;
-use crate::scenario::Plan;
 use crate::scenario::plan::PlannedStep;
-use crate::texts::Key as _;
-use crate::texts::Lang;
+use crate::scenario::{Overrides, Plan};
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::verdict::{ComparisonText, VerdictStatusText};
+use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, positional, subcommand};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::number_format;
 use crate::cli::output::console::{CliScreen, Paint};
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::run_summary;
 use crate::cli::run_playback_loop::advance_run;
 use crate::cli::run_setup::{load_inputs, start_run};
-use crate::cli::shared_options;
+use crate::cli::{number_format, shared_options};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "compare", alias: "karsilastir", define, run };

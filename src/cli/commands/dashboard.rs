@@ -9,9 +9,8 @@ use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{positional, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
-use crate::cli::shared_options;
-use crate::cli::tui;
 use crate::cli::tui::event_loop::DashboardArgs;
+use crate::cli::{shared_options, tui};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "dashboard", alias: "pano", define, run };

@@ -4,9 +4,7 @@
 use clap::ArgMatches;
 use serde_json::{Value, json};
 
-use crate::api::Kind;
-use crate::api::ObjectKey;
-use crate::api::Resource as _;
+use crate::api::{Kind, ObjectKey, Resource as _};
 use crate::dashboard::autoscaling::{CausalLink, extend_with_scaling_causes};
 use crate::kernel::SimTime;
 use crate::lab::Run;
@@ -14,12 +12,10 @@ use crate::observe::{CausalChainEntry, Observation, describe_fact, explain_with_
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::diagnostics;
 use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::verdict::ExplainText;
+use crate::texts::{Key as _, Lang, diagnostics};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional, subcommand};
@@ -33,8 +29,7 @@ use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::reports::run_summary;
 use crate::cli::run_playback_loop::advance_run;
 use crate::cli::run_setup::{load_inputs, start_run};
-use crate::cli::shared_options;
-use crate::cli::{number_format, object_state};
+use crate::cli::{number_format, object_state, shared_options};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "explain", alias: "acikla", define, run };

@@ -13,8 +13,7 @@ use crate::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::{Key as _, Lang};
 
-use super::SubcommandSpec;
-use super::dashboard;
+use super::{SubcommandSpec, dashboard};
 use crate::cli::clap_command_tree::{choices, option, positional, subcommand};
 use crate::cli::exercises::learner_workspace::load_keymap;
 use crate::cli::exit_codes::CliExit;

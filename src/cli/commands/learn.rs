@@ -13,8 +13,7 @@ use crate::texts::course::CourseMessage;
 use crate::texts::incidents::IncidentText;
 use crate::texts::{Key as _, Lang};
 
-use super::SubcommandSpec;
-use super::dashboard;
+use super::{SubcommandSpec, dashboard};
 use crate::cli::clap_command_tree::{flag, number, option, positional, subcommand};
 use crate::cli::environment::env_var;
 use crate::cli::exercises::learn_subcommands::{
@@ -26,11 +25,10 @@ use crate::cli::exercises::{
     repair_progress,
 };
 use crate::cli::exit_codes::CliExit;
-use crate::cli::number_format;
 use crate::cli::output::console::CliScreen;
-use crate::cli::shared_options;
 use crate::cli::tui::event_loop;
 use crate::cli::tui::event_loop::DashboardArgs;
+use crate::cli::{number_format, shared_options};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "learn", alias: "ogren", define, run };

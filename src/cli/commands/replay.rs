@@ -6,29 +6,26 @@ use clap::ArgMatches;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::kernel::SimTime;
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Span};
 use crate::lab::{Checkpoint, DigestDivergence, Run, first_difference};
 use crate::observe::{FactId, Observation, TRACE_SCHEMA, trace_lines};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::verdict::ReplayText;
 use crate::texts::version_compatibility::Compatibility;
+use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, positional, subcommand};
 use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
-use crate::cli::number_format;
 use crate::cli::output::console::{CliScreen, Paint};
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::reports::recording_format::ParsedRecording;
 use crate::cli::run_playback_loop::{RunReader, advance_run};
 use crate::cli::run_setup::{load_resolved, start_run};
-use crate::cli::shared_options;
+use crate::cli::{number_format, shared_options};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "replay", alias: "oynat", define, run };

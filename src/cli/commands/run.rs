@@ -10,18 +10,15 @@ use std::time::Instant;
 
 use clap::{Arg, ArgMatches};
 
-use crate::kernel::SimTime;
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Span};
 use crate::lab::Run;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::minor_commands::MinorCommandText;
+use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::number_format;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::progress::ProgressIndicator;
@@ -32,7 +29,7 @@ use crate::cli::reports::recording_format::RecordingWriter;
 use crate::cli::reports::{junit, output_files, print_verdict, run_summary};
 use crate::cli::run_playback_loop::{ForgetFacts, RunReader, advance_run};
 use crate::cli::run_setup::{load_inputs, start_run};
-use crate::cli::shared_options;
+use crate::cli::{number_format, shared_options};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "run", alias: "calistir", define, run };

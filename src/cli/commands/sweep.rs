@@ -17,13 +17,12 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use crate::lab::{MEASURES, Sample, SweepMeasure, SweepResult, measure, shrink};
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::nearest;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::escaping::shell_quote;
 use crate::texts::shards::ShardText;
 use crate::texts::sweep_plots::SweepPlotText;
 use crate::texts::verdict::SweepText;
+use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{

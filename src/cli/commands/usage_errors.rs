@@ -2,11 +2,10 @@
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::CliMessage;
 use crate::texts::escaping::shell_quote;
 use crate::texts::minor_commands::MinorCommandText;
+use crate::texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::built_in_names;

@@ -18,12 +18,10 @@ use crate::scenario::source::{ReadError, Sources};
 use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
 
+use crate::cli::exercises::{learn_subcommands, learner_program_runner, started_revision};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::CliScreen;
-use crate::cli::{
-    exercises::learn_subcommands, exercises::learner_program_runner, exercises::started_revision,
-};
 
 /// The environment variable that holds the class name.
 pub(crate) const CLASS_ENV_VAR: &str = "PROVA_CLASS";

@@ -8,22 +8,19 @@ use crate::course::exercise_schema::{Exercise, localized_exercise};
 
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::{grade_extra_seeds, grade_submission, load_submission, ron_loader};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::course::CourseMessage;
 use crate::texts::incidents::IncidentText;
+use crate::texts::{Key as _, Lang};
 
 use crate::texts::learn_line_mode::LineModeText;
 
 use crate::cli::exercises::print_verdict::{
     print_debrief, print_exercise_verdict, print_seed_results,
 };
+use crate::cli::exercises::{learner_program_runner, learner_workspace, started_revision};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::{CliScreen, Paint};
-use crate::cli::{
-    exercises::learner_program_runner, exercises::learner_workspace, exercises::started_revision,
-};
 
 /// Loads an exercise in the user's language.
 ///

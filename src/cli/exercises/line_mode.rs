@@ -10,19 +10,16 @@ use std::time::Duration;
 use crate::course::embedded_assets;
 use crate::course::exercise_schema::Exercise;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::course::CourseMessage;
-use crate::texts::fold;
 use crate::texts::incidents::IncidentText;
 use crate::texts::learn_line_mode::LineModeText;
 use crate::texts::learner_program::LearnerProgramMessage;
+use crate::texts::{Key as _, Lang, fold};
 
-use crate::cli::exercises::incident_shell;
 use crate::cli::exercises::learn_subcommands::{self, GradingOptions};
+use crate::cli::exercises::{incident_shell, learner_workspace, watcher};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, Paint};
-use crate::cli::{exercises::learner_workspace, exercises::watcher};
 
 /// How often the learner's file is checked for changes.
 const POLL_INTERVAL: Duration = Duration::from_millis(300);

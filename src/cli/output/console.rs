@@ -16,12 +16,11 @@ use std::sync::LazyLock;
 use terminal_size::{Height, Width, terminal_size_of};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::CliMessage;
 use crate::texts::escaping::escape_unprintable;
 use crate::texts::output_files::OutputFileText;
 use crate::texts::verdict::VerdictText;
+use crate::texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::io_error_messages::describe_io_error;

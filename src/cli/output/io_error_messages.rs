@@ -4,9 +4,8 @@
 
 use std::io::{Error, ErrorKind};
 
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::IoErrorText;
+use crate::texts::{Key as _, Lang};
 
 const MESSAGES: &[(ErrorKind, IoErrorText)] = &[
     (ErrorKind::NotFound, IoErrorText::NotFound),

@@ -11,12 +11,11 @@ use serde::Deserialize;
 
 use crate::figures::distribution::SVG_SIGNATURE;
 use crate::scenario::Overrides;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::CliMessage;
 use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::output_files::OutputFileText;
 use crate::texts::sweep_plots::SweepPlotText;
+use crate::texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;

@@ -18,10 +18,9 @@ use crate::kernel::OrderedMap;
 use crate::lab::{Checkpoint, Run};
 use crate::observe::{FactId, Observation, trace_lines};
 use crate::scenario::Overrides;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::CliMessage;
 use crate::texts::escaping::{escape_unprintable, unescape_printable_json};
+use crate::texts::{Key as _, Lang};
 
 use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::prepared_run::PreparedPlan;

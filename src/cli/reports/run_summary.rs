@@ -7,12 +7,10 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{
     Assumption, ExpectationOutcome, Run, RunReport, VerdictCause, VerdictReason, VerdictStatus,
 };
-use crate::observe::Observation;
-use crate::observe::is_system_pod;
+use crate::observe::{Observation, is_system_pod};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::verdict::VerdictText;
+use crate::texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::expectations;

@@ -10,12 +10,11 @@ use crate::texts::escaping::escape_unprintable;
 use crate::texts::serve::ServeCommandText;
 
 use crate::cli::exit_codes::CliExit;
-use crate::cli::kubectl_files;
 use crate::cli::kubectl_files::{KubectlFileResult, edit_text, read_file};
 use crate::cli::output::console::CliScreen;
-use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::fail;
 use crate::cli::serving::real_time_pacing::time_after;
+use crate::cli::{kubectl_files, read_text_file};
 
 /// The simulated time between two polls of a waiting command.
 const POLL_INTERVAL: Span = Span::millis(50);

@@ -15,17 +15,15 @@ use crate::texts::dashboard::kubectl::KubectlPromptText;
 use crate::texts::output_files::OutputFileText;
 use crate::texts::version_compatibility::Compatibility;
 
-use crate::cli::exercises::learner_workspace;
 use crate::cli::exercises::watcher::ExerciseWatcher;
-use crate::cli::exercises::{lesson_progress_file, user_data};
+use crate::cli::exercises::{learner_workspace, lesson_progress_file, user_data};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::input_sources;
 use crate::cli::input_sources::InputSources;
-use crate::cli::kubectl_files;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::{FileAccessError, write_error};
 use crate::cli::tui::server::DashboardServer;
 use crate::cli::tui::session_files::{self, SESSION_FILE, SessionAutosave};
+use crate::cli::{input_sources, kubectl_files};
 
 /// The event loop's next action.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -14,11 +14,10 @@ use crate::dashboard::key_press::{Key, KeyPress, parse_key_sequence};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::plain_text_renderer::{keys, numbered_sentences, sentence_target};
 use crate::kernel::Span;
-use crate::texts::Key as _;
 use crate::texts::cli::CliMessage;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
-use crate::texts::fold;
+use crate::texts::{Key as _, fold};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, Paint};

@@ -8,10 +8,8 @@ use crate::narration::fact_sentence;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::predicate as read_predicate;
 use crate::scenario::steps::action_label;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::general::DashboardText;
-use crate::texts::fold;
+use crate::texts::{Key as _, Lang, fold};
 
 use super::open_scenario_state::OpenScenario;
 

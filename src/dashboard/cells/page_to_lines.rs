@@ -5,11 +5,8 @@ use crate::dashboard::page_model::{
 };
 use crate::dashboard::selectable_lines::{LineSelection, paragraph_line_index};
 
-use super::cluster_map;
-use super::flow_diagram;
-use super::space_time_diagram;
 use super::styled_line::{StyledLine, truncate, width, wrap};
-use super::table_layout;
+use super::{cluster_map, flow_diagram, space_time_diagram, table_layout};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LayoutOptions {

@@ -2,10 +2,9 @@
 
 use crate::dashboard::page_model::Target;
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
+use crate::texts::{Key as _, Lang};
 
 use super::{
     Card, Chains, ClientRoute, ClusterPicture, Components, Countdown, ElementState, Layer,

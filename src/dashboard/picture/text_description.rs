@@ -3,10 +3,9 @@
 use crate::dashboard::page_model::Target;
 use crate::kernel::OrderedMap;
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::{PictureAltText as W, PictureLabel};
 use crate::texts::dashboard::views::compare::BranchOutcomeText;
+use crate::texts::{Key as _, Lang};
 
 use super::{
     BranchComparison, BranchOutcome, ClusterPicture, ElectedComponent, ElectionMessageKind,

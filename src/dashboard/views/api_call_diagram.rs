@@ -4,10 +4,9 @@
 use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::view_context::ViewContext;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::api_requests::RequestViewText as Words;
 use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText as W;
+use crate::texts::{Key as _, Lang};
 use crate::wire::observer_notes::CallNote;
 
 use super::api_requests::{CallStage, is_read_only, rejected_at};

@@ -8,8 +8,7 @@ use crate::dashboard::page_model::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{EventId, Span};
-use crate::narration::fact_sentence;
-use crate::narration::number_format;
+use crate::narration::{fact_sentence, number_format};
 use crate::observe::LoggedCall;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests as words;
@@ -18,9 +17,8 @@ use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText;
 use crate::wire::api::StatusReason;
 use crate::wire::observer_notes::{CallNote, Denial};
 
-use super::View;
-use super::api_call_diagram;
 use super::shared_helpers::{column, display_key, numeric_column, row};
+use super::{View, api_call_diagram};
 
 const MAX_ROWS: usize = 200;
 /// How long a user's call stays highlighted despite later calls from components.

@@ -3,15 +3,8 @@
 //! Shows the state committed to etcd, with one exception: a machine that is down is marked as such, even if
 //! Kubernetes has not detected it.
 
-use crate::api::Kind;
-use crate::api::Node;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::Resource as _;
-use crate::api::Str;
-use crate::api::well_known_constants;
-use crate::cluster::ActorRole;
-use crate::cluster::ClusterMachine as Host;
+use crate::api::{Kind, Node, ObjectKey, Pod, Resource as _, Str, well_known_constants};
+use crate::cluster::{ActorRole, ClusterMachine as Host};
 use crate::dashboard::page_model::{
     Block, Cell, MachineBox, MachineGroup, MachineMap, Page, Role, Target, Text,
 };
@@ -23,14 +16,12 @@ use crate::texts::dashboard::views::cluster_map::ClusterMapText;
 use crate::texts::dashboard::views::headlines::CollapsedRowText;
 
 use super::objects::ROWS_MAX;
-use super::process_detail;
-use super::resource_request_bars;
 use super::shared_helpers::{
     StateCounts, count_all_pod_states, count_states, display_key, natural_sort_key, node_state,
     pod_state,
 };
 use super::system_objects::{EXPANDED_SUFFIX, SystemObjectFilter, collapsed_row};
-use super::zone_summary;
+use super::{process_detail, resource_request_bars, zone_summary};
 
 /// With more nodes than this a zone is one box.
 const MAX_NODE_BOXES: usize = 30;

@@ -5,8 +5,7 @@ use crate::api::Time;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::lab::{FieldDifference as ObjectDiffKind, ObjectDifference};
-use crate::narration::fact_sentence;
-use crate::narration::number_format;
+use crate::narration::{fact_sentence, number_format};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::compare::CompareViewText as W;
 

@@ -4,8 +4,7 @@
 //! reconciles the difference.
 
 use crate::api::Str;
-use crate::cluster::ActorRole;
-use crate::cluster::ElectionGroup;
+use crate::cluster::{ActorRole, ElectionGroup};
 use crate::controllers::QueueStatus;
 use crate::dashboard::flow_diagram_model::Diagram;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};

@@ -7,8 +7,7 @@ use crate::dashboard::page_model::{
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Slot};
-use crate::narration::fact_sentence;
-use crate::narration::number_format;
+use crate::narration::{fact_sentence, number_format};
 use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::events as words;
@@ -17,13 +16,12 @@ use crate::texts::dashboard::views::headlines::{CollapsedRowText, ViewHeadline};
 use crate::wire::Note;
 use crate::wire::observer_notes::RequestNote;
 
-use super::View;
 use super::format_fact_fields::format_fields;
 use super::shared_helpers::{
     column, fact_fields, fact_summary, fact_text, format_age, process_name,
 };
 use super::system_objects::{collapsed_row, is_system};
-use super::why;
+use super::{View, why};
 
 /// To see older rows, the user rewinds.
 const MAX_ROWS: usize = 500;

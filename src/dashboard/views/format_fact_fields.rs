@@ -2,9 +2,8 @@
 
 use crate::narration::fact_sentence;
 use crate::observe::FactFields;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::fact_fields::FactFieldLabel as F;
+use crate::texts::{Key as _, Lang};
 
 const FIELD_LABELS: &[(&str, F)] = &[
     ("answer", F::Answer),

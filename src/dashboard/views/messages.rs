@@ -2,24 +2,20 @@
 //! lane per process, and the detail page of a message.
 
 use crate::dashboard::page_model::{
-    Block, ChainLink, LaneArrow, Lanes, Page, PageRow, Role, Table, Target,
+    Block, ChainLink, LaneArrow, Lanes, Page, PageRow, Role, SizeTier, Table, Target, Text,
 };
-use crate::dashboard::page_model::{SizeTier, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{DropReason, EventId, OrderedMap, OrderedSet, SimTime, Slot};
-use crate::narration::fact_sentence;
-use crate::narration::number_format;
+use crate::narration::{fact_sentence, number_format};
 use crate::observe::Delivery;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::messages as words;
 use crate::texts::dashboard::views::messages::MessageViewText as W;
 use crate::texts::dashboard::views::object_story::ObjectHistoryText;
 
-use super::View;
-use super::object_story;
 use super::shared_helpers::{column, numeric_column, process_name};
-use super::why;
+use super::{View, object_story, why};
 
 /// The maximum number of messages in the diagram.
 const MESSAGES_MAX: usize = 60;

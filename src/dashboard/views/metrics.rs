@@ -3,8 +3,7 @@
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Object, WorkloadProgress};
-use crate::cluster::ActorRole;
-use crate::cluster::ElectionGroup;
+use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::picture::Picture;
 use crate::dashboard::view_context::ViewContext;
@@ -14,17 +13,15 @@ use crate::narration::{fact_sentence, number_format};
 use crate::observe::{Latency, RequestCounts};
 use crate::scenario::Plan;
 use crate::scenario::steps::Action;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::metrics as words;
 use crate::texts::dashboard::views::metrics::MetricsViewText as W;
+use crate::texts::{Key as _, Lang};
 use crate::wire::api::StatusReason;
 
-use super::View;
 use super::shared_helpers::{
     column, display_key, format_percent, is_alive, number_text, numeric_column, row,
 };
-use super::{autoscaler_chart, time_series};
+use super::{View, autoscaler_chart, time_series};
 
 pub(super) const WORKLOAD_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
 const ROWS_MAX: usize = 200;

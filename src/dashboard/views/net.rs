@@ -1,14 +1,10 @@
 //! The network view (Ağ): Services, their endpoints, the nodes' proxy rules and pods, with served
 //! and lost requests.
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Service;
-use crate::api::Str;
 use crate::api::gateway::HTTP_ROUTE;
 use crate::api::service::Endpoint;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
+use crate::api::{Kind, Object, ObjectKey, Service, Str};
 use crate::cluster::ActorRole;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
@@ -25,11 +21,10 @@ use crate::texts::dashboard::views::objects::ObjectViewText;
 use crate::texts::verdict::VerdictText;
 use crate::wire::node_machine_messages::ServiceRules;
 
-use super::View;
 use super::shared_helpers::{
     column, display_key, format_percent, number_text, numeric_column, row,
 };
-use super::traffic_state;
+use super::{View, traffic_state};
 
 /// With more Services than this, only the opened one shows its endpoints and rules.
 const EXPANDED_SERVICES_MAX: usize = 4;

@@ -1,18 +1,10 @@
 //! The detail page of an object: state, labels, owner, conditions, dependents, Events and YAML.
 
-use crate::api::ConditionStatus;
-use crate::api::Event;
-use crate::api::EventType;
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Time;
+use crate::api::{ConditionStatus, Event, EventType, Kind, Object, ObjectKey, Time};
 use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::SimTime;
-use crate::narration::fact_sentence;
-use crate::narration::number_format;
-use crate::narration::object_state;
+use crate::narration::{fact_sentence, number_format, object_state};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects::ObjectViewText as W;
 

@@ -1,7 +1,8 @@
 //! The layout and styling of object tables. The values come from the API's printer columns.
 
-use crate::api::{EndpointSlice, Event, EventType, HorizontalPodAutoscaler};
-use crate::api::{Kind, Node, Object, Service, Time};
+use crate::api::{
+    EndpointSlice, Event, EventType, HorizontalPodAutoscaler, Kind, Node, Object, Service, Time,
+};
 use crate::dashboard::page_model::SizeTier::{Normal, Small, Wide};
 use crate::dashboard::page_model::{Column, PageRow, Role, SizeTier, Target, Text};
 use crate::dashboard::view_context::ViewContext;

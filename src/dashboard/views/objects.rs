@@ -3,31 +3,22 @@
 
 use std::str::FromStr as _;
 
-use crate::api::Kind;
-use crate::api::Node;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::Resource as _;
-use crate::api::rbac;
-use crate::api::well_known_constants;
+use crate::api::{Kind, Node, Object, ObjectKey, Pod, Resource as _, rbac, well_known_constants};
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedSet;
 use crate::narration::number_format;
 use crate::observe::{PodStateGroup, is_system_pod};
-use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::CollapsedRowText;
 use crate::texts::dashboard::views::objects as words;
 use crate::texts::dashboard::views::objects::ObjectViewText;
-use crate::texts::fold;
+use crate::texts::{Key as _, fold};
 
-use super::View;
-use super::object_table;
 use super::shared_helpers::{
     StateCounts, column, count_all_pod_states, node_state, numeric_column, row,
 };
 use super::system_objects::{self, EXPANDED_SUFFIX, SystemObjectFilter};
+use super::{View, object_table};
 
 /// The maximum number of rows in a list. Use the filter to find other objects.
 pub(super) const ROWS_MAX: usize = 500;

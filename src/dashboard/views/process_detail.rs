@@ -1,11 +1,9 @@
 //! Shows a simulated process as a cell of the map and as a detail page.
 
-use crate::cluster::ActorRole;
-use crate::cluster::ElectionGroup;
+use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::{Block, Cell, ChainLink, Page, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::ActorState;
-use crate::kernel::Slot;
+use crate::kernel::{ActorState, Slot};
 use crate::narration::number_format;
 use crate::raft::Role as RaftRole;
 use crate::texts::Key as _;

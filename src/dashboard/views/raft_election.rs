@@ -12,9 +12,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{OrderedSet, SimTime, Slot, Span};
 use crate::observe::{BrokenProperty, Delivery};
 use crate::raft::{Index, NodeId, Role as RaftRole};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
+use crate::texts::{Key as _, Lang};
 use crate::wire::etcd::member_number;
 
 use super::map::{is_partitioned, last_step_sentence, leader, member_role, recent_events};

@@ -13,10 +13,9 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::raft as words;
 use crate::texts::dashboard::views::raft::RaftViewText as W;
 
-use super::View;
 use super::map::member_role;
-use super::raft_election;
 use super::shared_helpers::{column, number_text, numeric_column, row};
+use super::{View, raft_election};
 
 /// The width of the election timer bar, in cells.
 const TIMER_WIDTH: u32 = 6;

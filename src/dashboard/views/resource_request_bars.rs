@@ -1,12 +1,10 @@
 //! Bars of pod resource requests against node capacity.
 
-use crate::api::Node;
-use crate::api::Quantity;
 use crate::api::quantity::Format;
+use crate::api::{Node, Quantity};
 use crate::dashboard::page_model::Bar;
 use crate::observe::RequestTotals;
-use crate::texts::Lang;
-use crate::texts::decimal;
+use crate::texts::{Lang, decimal};
 
 /// Builds CPU, memory and pod count bars that compare requests with the nodes' total allocatable resources.
 pub(super) fn resource_bars(nodes: &[&Node], requested: RequestTotals, lang: Lang) -> Vec<Bar> {

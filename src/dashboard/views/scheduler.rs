@@ -3,10 +3,10 @@
 use std::cmp::Reverse;
 
 use crate::api::{Kind, ObjectKey};
-use crate::cluster::ActorRole;
-use crate::cluster::ElectionGroup;
-use crate::dashboard::page_model::{Block, ChainLink, Column, Page, PageRow, Role, Table, Target};
-use crate::dashboard::page_model::{SizeTier, Text};
+use crate::cluster::{ActorRole, ElectionGroup};
+use crate::dashboard::page_model::{
+    Block, ChainLink, Column, Page, PageRow, Role, SizeTier, Table, Target, Text,
+};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedMap;

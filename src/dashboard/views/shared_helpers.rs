@@ -1,32 +1,22 @@
 //! Helpers shared by views: names, pod and node states, rows, and sentences for facts.
 
-use crate::api::ConditionStatus;
-use crate::api::Kind;
-use crate::api::Lease;
-use crate::api::Node;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::Resource as _;
-use crate::api::Str;
-use crate::api::well_known_constants;
+use crate::api::{
+    ConditionStatus, Kind, Lease, Node, Object, ObjectKey, Pod, Resource as _, Str,
+    well_known_constants,
+};
 use crate::dashboard::notable_facts::is_unchanged;
 use crate::dashboard::page_model::{Column, PageRow, Role, SizeTier, Target, Text};
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::SimTime;
-use crate::kernel::Slot;
-use crate::kernel::{ActorState, OrderedMap};
-use crate::narration::LineSeverity;
+use crate::kernel::{ActorState, OrderedMap, SimTime, Slot};
 use crate::narration::client_names::{self, client_name};
 use crate::narration::fact_sentence::format_fact;
-use crate::narration::number_format;
+use crate::narration::{LineSeverity, number_format};
 use crate::observe::{
     CommittedState, Fact, FactFields, PodHealth, PodState, PodStateGroup, describe_fact,
 };
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::headlines::CollapsedRowText;
 use crate::texts::dashboard::views::objects::ObjectViewText;
+use crate::texts::{Key as _, Lang};
 
 /// A left-aligned text column.
 pub(super) fn column(head: &str, from: SizeTier, min: u16, share: u16) -> Column {

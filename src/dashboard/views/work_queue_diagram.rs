@@ -7,10 +7,9 @@ use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::controllers::ControllerViewText;
 use crate::texts::dashboard::views::flow_diagrams::ControllerFlowText as W;
+use crate::texts::{Key as _, Lang};
 
 use super::shared_helpers::{format_age, status_line};
 

@@ -2,8 +2,7 @@
 //!
 //! It iterates over nodes, never over pods, so that a key press is handled within one frame.
 
-use crate::api::Node;
-use crate::api::Str;
+use crate::api::{Node, Str};
 use crate::dashboard::page_model::{Cell, MachineBox, MachineGroup, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedMap;

@@ -5,13 +5,12 @@ use std::sync::Arc;
 use crate::api::rbac::RbacPolicy;
 use crate::api::{Kind, KindSupport, Str};
 use crate::kernel::{FixedMap, OrderedMap, OrderedSet, Purpose, SimTime, Slot, Span, StartReason};
-use crate::wire::Cx;
-use crate::wire::Msg;
 use crate::wire::api::StatusReason;
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::apiserver_messages::{ApiServerIn, ApiServerTimer, ExternalChange};
 use crate::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, Key, WatchRequest};
 use crate::wire::external_writes::ExternalResult;
+use crate::wire::{Cx, Msg};
 
 use super::admission::{REGISTRATIONS, Registrations, Tolerations};
 use super::admission_webhook_calls::WebhookNetwork;

@@ -11,14 +11,13 @@
 use std::sync::Arc;
 
 use crate::api::priority_class::SYSTEM_CLASSES;
-use crate::api::rbac;
 use crate::api::service::{API_SERVER_PORT, ServicePort};
 use crate::api::storage_class::{DEFAULT_STORAGE_CLASS, IS_DEFAULT_CLASS, LOCAL_PATH};
 use crate::api::well_known_constants::{
     NS_DEFAULT, NS_KUBE_NODE_LEASE, NS_KUBE_PUBLIC, NS_KUBE_SYSTEM,
 };
 use crate::api::{
-    IntOrString, Namespace, Object, ObjectMeta, PriorityClass, Service, StorageClass, Str,
+    IntOrString, Namespace, Object, ObjectMeta, PriorityClass, Service, StorageClass, Str, rbac,
 };
 use crate::kernel::Span;
 use crate::wire::Cx;

@@ -4,9 +4,8 @@
 //! `Refused`, the equivalent of a TCP reset.
 
 use crate::kernel::{SimTime, Slot, Span};
-use crate::wire::Cx;
-use crate::wire::Msg;
 use crate::wire::api::{ApiReply, ConnectionCounters};
+use crate::wire::{Cx, Msg};
 
 /// Connections idle for this long are closed. Clients ping at least once a minute.
 ///

@@ -11,10 +11,9 @@
 
 use std::sync::Arc;
 
-use crate::api::custom_resources;
 use crate::api::validation::FieldError;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
-use crate::api::{Kind, Object, ObjectKey, Str, Unstructured};
+use crate::api::{Kind, Object, ObjectKey, Str, Unstructured, custom_resources};
 
 use super::admission::{AdmissionStop, Attributes, Operation};
 use super::authenticate::UserClass;

@@ -13,10 +13,9 @@
 
 use crate::api::Kind;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Slot, Span};
-use crate::wire::Cx;
-use crate::wire::Msg;
 use crate::wire::apiserver_messages::{ApiServerIn, ApiServerTimer};
 use crate::wire::etcd::{EtcdIn, EtcdRequest, EtcdResult, WatchRequest};
+use crate::wire::{Cx, Msg};
 
 /// The timeout of an etcd request.
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/rest.go, `requestTimeoutUpperBound`.

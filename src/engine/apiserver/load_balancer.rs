@@ -8,12 +8,11 @@
 
 use crate::kernel::{Slot, Span};
 use crate::setting;
-use crate::wire::Cx;
-use crate::wire::Msg;
 use crate::wire::api::ApiReply;
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::setting_definition::Setting;
+use crate::wire::{Cx, Msg};
 
 /// The load balancer's health check settings.
 #[derive(Clone, Debug, PartialEq, Eq)]

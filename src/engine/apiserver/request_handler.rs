@@ -4,14 +4,13 @@
 //! time and etcd.
 
 use crate::kernel::{Slot, Span};
-use crate::wire::Cx;
-use crate::wire::Note;
 use crate::wire::api::{
     ApiCall, ApiOk, ApiReply, ApiRequest, ApiResponse, FieldSelector, Retry, Status,
 };
 use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::audit_event::AuditStage;
 use crate::wire::etcd::{EtcdRequest, EtcdResponse, EtcdResult, Key};
+use crate::wire::{Cx, Note};
 
 use super::actor::{ApiServer, timer};
 use super::awaiting_authorization_webhook::AuthzWaiter;

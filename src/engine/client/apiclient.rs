@@ -5,14 +5,13 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Resource, Str};
 use crate::kernel::{SimTime, Slot};
-use crate::wire::Cx;
-use crate::wire::Msg;
 use crate::wire::api::{
     ApiCall, ApiOk, ApiReply, ApiRequest, CallId, ClientTimer, Scope, Spelling, Status,
     StatusReason, WatchPace,
 };
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::credentials::Login;
+use crate::wire::{Cx, Msg};
 
 use super::config::{CallOptions, ClientConfig, Signer};
 use super::connection::{ConnectionEvent, ServerConnection};

@@ -1,11 +1,10 @@
 //! One connection to one API server: dialing, keepalives, and message counts.
 
 use crate::kernel::{Purpose, SimTime, Slot, Span, TimerToken};
-use crate::wire::Cx;
-use crate::wire::Msg;
 use crate::wire::api::{ApiReply, ClientTimer, ConnectionCounters};
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::apiserver_messages::ApiServerIn;
+use crate::wire::{Cx, Msg};
 
 use super::backoff::ExponentialBackoff;
 use super::config::ClientConfig;

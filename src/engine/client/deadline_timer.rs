@@ -1,8 +1,7 @@
 //! One timer for many deadlines: it fires at the earliest.
 
 use crate::kernel::{SimTime, Timer, TimerToken};
-use crate::wire::Cx;
-use crate::wire::Msg;
+use crate::wire::{Cx, Msg};
 
 /// A timer whose deadline can only be moved earlier.
 ///

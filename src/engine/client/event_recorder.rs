@@ -13,9 +13,8 @@ use crate::api::small_core_kinds::EventSource;
 use crate::api::well_known_constants::NS_DEFAULT;
 use crate::api::{Event, EventType, Kind, ObjectMeta, ObjectReference, Resource, Str, Time};
 use crate::kernel::{EventId, Purpose, Shared, SimTime, Span, TimerToken};
-use crate::wire::Cx;
-use crate::wire::Note;
 use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Patch, Status, StatusReason};
+use crate::wire::{Cx, Note};
 
 use super::apiclient::{ApiClient, CallOrigin};
 use super::config::Signer;

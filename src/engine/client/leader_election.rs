@@ -11,9 +11,8 @@ use std::sync::Arc;
 use crate::api::small_core_kinds::LeaseSpec;
 use crate::api::{Kind, Lease, ObjectKey, ObjectMeta, Resource, Str, Time, Uid};
 use crate::kernel::{Purpose, SimTime, Span, TimerToken};
-use crate::wire::Cx;
-use crate::wire::Note;
 use crate::wire::api::{ApiCall, ApiOk, ClientTimer, ObjectPart, Status, StatusReason};
+use crate::wire::{Cx, Note};
 
 use super::apiclient::{ApiClient, CallOrigin};
 use super::backoff::jitter;

@@ -5,11 +5,10 @@ use crate::api::{Kind, Node, Object, ObjectKey, Pod, Resource};
 use crate::kernel::{
     NoopObserver, OrderedMap, Purpose, Sim, SimTime, Slot, Span, StartReason, Stream,
 };
-use crate::wire::Cx;
-use crate::wire::Msg;
 use crate::wire::api::{ApiCall, ApiOk, ApiReply, ClientTimer, Status, StatusReason};
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::scheduler_messages::SchedulerIn;
+use crate::wire::{Cx, Msg};
 
 use super::testing::{BALANCER, ClientHarness, MessageCounts, TestComponent, cut_off, write};
 use super::{ApiClient, ClientConfig, Delta, Incoming, IndexId, IndexKey, Informer, InformerId};

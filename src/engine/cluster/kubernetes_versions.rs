@@ -186,8 +186,7 @@ impl FromStr for KubernetesVersion {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::Configs;
-    use crate::cluster::settings;
+    use crate::cluster::{Configs, settings};
 
     #[test]
     fn every_changed_default_differs_from_the_current_one() {

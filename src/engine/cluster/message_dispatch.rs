@@ -1,16 +1,10 @@
 //! Exhaustive message dispatch: routes every message to its actor.
 
-use crate::apiserver::ApiLoadBalancer;
-use crate::apiserver::ApiServer;
-use crate::apiserver::WebhookService;
+use crate::apiserver::{ApiLoadBalancer, ApiServer, WebhookService};
 use crate::controllers::ControllerManager;
 use crate::etcd::{Member, MemberSet};
 use crate::hosts::Hosts;
-use crate::kernel::Event;
-use crate::kernel::Shared;
-use crate::kernel::Slot;
-use crate::kernel::StartReason;
-use crate::kernel::World;
+use crate::kernel::{Event, Shared, Slot, StartReason, World};
 use crate::kubelet::Kubelet;
 use crate::metrics::MetricsServer;
 use crate::proxy::{CacheUpdateMemo, Proxy};
@@ -18,9 +12,6 @@ use crate::runtime::Runtime;
 use crate::scheduler::Scheduler;
 use crate::traffic::TrafficGenerator;
 use crate::user_commands::Kubectl;
-use crate::wire::Cx;
-use crate::wire::Msg;
-use crate::wire::Note;
 use crate::wire::api::ApiReply;
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::apiserver_messages::ApiServerIn;
@@ -35,6 +26,7 @@ use crate::wire::metrics_server_messages::MetricsIn;
 use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::pod_api_calls::COREDNS_USER;
 use crate::wire::scheduler_messages::SchedulerIn;
+use crate::wire::{Cx, Msg, Note};
 
 use super::actor_directory::{ActorRole, Directory};
 use super::cloud_provider_wiring::Provisioning;

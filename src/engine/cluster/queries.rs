@@ -5,25 +5,18 @@
 
 use std::sync::Arc;
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::Str;
 use crate::api::service::{Endpoint, EndpointSlice};
+use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::controllers::QueueStatus;
 use crate::etcd::Member;
 use crate::hosts::Hosts;
-use crate::kernel::SimTime;
-use crate::kernel::Slot;
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Slot, Span};
 use crate::kubelet::Kubelet;
 use crate::raft::Role as RaftRole;
 use crate::runtime::{PodActivity, Runtime};
 use crate::traffic::TrafficGenerator;
 use crate::wire::etcd::KeyRange;
-use crate::wire::node_machine_messages::ServiceRules;
-use crate::wire::node_machine_messages::TargetEndpoint;
+use crate::wire::node_machine_messages::{ServiceRules, TargetEndpoint};
 use crate::wire::observer_notes::AppliedRevision;
 
 use super::actor_directory::ActorRole;

@@ -12,9 +12,9 @@ use serde_json::{Value, json};
 use crate::api::service::{SERVICE_NAME_LABEL, ServiceType};
 use crate::api::well_known_constants::AVAILABLE;
 use crate::api::{
-    Condition, Conditions, EndpointSlice, Kind, Object, ObjectKey, Service, Unstructured,
+    Condition, ConditionStatus, Conditions, EndpointSlice, Kind, Object, ObjectKey, Service, Str,
+    Unstructured,
 };
-use crate::api::{ConditionStatus, Str};
 
 use super::config::Config;
 use super::controller_trait::{

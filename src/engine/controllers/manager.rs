@@ -9,12 +9,10 @@ use crate::client::{
     LeaderConfig, LeaderElector, LeadershipChange, Signer,
 };
 use crate::kernel::{EventId, SimTime, Slot, Span, StartReason, Timer, TimerToken};
-use crate::wire::Cx;
-use crate::wire::Msg;
-use crate::wire::Note;
 use crate::wire::api::ClientTimer;
 use crate::wire::controller_manager_messages::{ControllersIn, ControllersTimer};
 use crate::wire::metrics_server_messages::{MetricsIn, MetricsResponse};
+use crate::wire::{Cx, Msg, Note};
 
 use super::config::Config;
 use super::controller_trait::{

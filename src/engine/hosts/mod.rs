@@ -23,10 +23,9 @@ use std::sync::Arc;
 
 use crate::api::Str;
 use crate::kernel::{SimTime, Slot, StartReason};
-use crate::wire::Cx;
-use crate::wire::Note;
 use crate::wire::kubelet_messages::KubeletIn;
 use crate::wire::manual_deployment_messages::{Address, HostsIn, ManualAction, ManualActionNote};
+use crate::wire::{Cx, Note};
 
 pub use administrator_activity::{
     AddressTableRow, AdminActivity, CurrentAdminTask, MachineObservation,

@@ -9,8 +9,7 @@
 use crate::api::pod_volumes::Volume;
 use crate::api::{Kind, ObjectKey, Pod, Str};
 use crate::kernel::{SimTime, Span};
-use crate::wire::Cx;
-use crate::wire::Note;
+use crate::wire::{Cx, Note};
 
 use super::Kubelet;
 use super::config_data_cache::{CachedObject, ConfigCache, ConfigRef};

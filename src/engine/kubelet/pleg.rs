@@ -7,10 +7,9 @@
 
 use crate::api::Uid;
 use crate::kernel::{EventId, Span};
-use crate::wire::Cx;
-use crate::wire::Note;
 use crate::wire::cri::{ContainerId, RunState};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
+use crate::wire::{Cx, Note};
 
 use super::Kubelet;
 use super::pod_worker_context::WorkerContext;

@@ -7,8 +7,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::api::well_known_constants;
-use crate::api::{Container, Uid};
+use crate::api::{Container, Uid, well_known_constants};
 use crate::kernel::{SimTime, Slot, Span, Timer};
 use crate::wire::cri::{ContainerIndex, ProbeKind, ProbeOutcome, RunState, SandboxId};
 use crate::wire::node_machine_messages::{AppModel, ProxyRules};

@@ -15,12 +15,11 @@ use crate::wire::traffic_client_messages::TrafficIn;
 use crate::wire::{Cx, Note};
 
 use super::container_process::ContainerProcess;
-use super::handler_specs;
 use super::ingress_forwarding::IngressRouting;
 use super::sandbox::Sandbox;
 use super::service_routing::{self, ConnectionRoute};
 use super::steady_probes::STEADY_WAIT_MAX;
-use super::{Lookups, Runtime};
+use super::{Lookups, Runtime, handler_specs};
 
 impl Runtime {
     /// Installs the rules in the kernel (`iptables-restore`), where they outlive the proxy.

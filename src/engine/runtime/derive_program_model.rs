@@ -12,10 +12,9 @@ use crate::api::pod::RestartPolicy;
 use crate::api::service::ServiceType;
 use crate::api::{ObjectKey, Pod, Service, Str, Uid};
 use crate::kernel::{Shared, SimTime, Span};
-use crate::wire::Cx;
-use crate::wire::Note;
 use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
 use crate::wire::node_machine_messages::{AppModel, AppModelOverrides, ProxyRules, TargetEndpoint};
+use crate::wire::{Cx, Note};
 
 use super::Runtime;
 use super::config::lookup_by_image;

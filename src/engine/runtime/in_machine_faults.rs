@@ -2,10 +2,9 @@
 
 use crate::api::{ObjectKey, Str};
 use crate::kernel::Shared;
-use crate::wire::Cx;
-use crate::wire::Note;
 use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
+use crate::wire::{Cx, Note};
 
 use super::Runtime;
 use super::container_process::PlannedExit;

@@ -10,12 +10,11 @@ use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RuntimeReply};
 use crate::wire::stats_summary::{ContainerStats, NodeStats, PodStats, ResourceStats};
 
-use super::Runtime;
 use super::container_process::{ContainerProcess, PlannedExit};
 use super::cri_calls::SIGKILLED;
 use super::oom_score::{oom_score_adj, permille};
 use super::sandbox::Sandbox;
-use super::tmpfs_size;
+use super::{Runtime, tmpfs_size};
 
 /// The default bytes per inode. Source: e2fsprogs, mke2fs.conf `inode_ratio`.
 const BYTES_PER_INODE: u64 = 16 << 10;

@@ -9,10 +9,9 @@ use crate::programs::shell;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ProbeKind, ProbeOutcome, RuntimeReply, SandboxId};
 
-use super::Runtime;
 use super::container_process::ContainerProcess;
-use super::handler_specs;
 use super::sandbox::Sandbox;
+use super::{Runtime, handler_specs};
 
 /// The longest that a steady probe waits for its answer. It is less than the shortest period and
 /// timeout, one second, so that no skipped answer could have come after the next one.

@@ -14,10 +14,9 @@ use crate::client::{
     LeaderElector, LeadershipChange,
 };
 use crate::kernel::{Purpose, Slot, StartReason, Timer};
-use crate::wire::Cx;
-use crate::wire::Msg;
 use crate::wire::api::{ApiOk, Status};
 use crate::wire::scheduler_messages::SchedulerIn;
+use crate::wire::{Cx, Msg};
 
 use super::cluster_snapshot::Snapshot;
 use super::config::{Config, NAME};

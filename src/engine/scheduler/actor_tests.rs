@@ -11,9 +11,8 @@ use crate::api::{
 use crate::client::testing::{ClientHarness, TestComponent, cut_off, write};
 use crate::kernel::{Sim, Slot, Span, StartReason};
 use crate::scheduler::{Config, Scheduler};
-use crate::wire::Cx;
-use crate::wire::Msg;
 use crate::wire::scheduler_messages::SchedulerIn;
+use crate::wire::{Cx, Msg};
 use serde_json::{Value, json};
 
 impl TestComponent for Scheduler {

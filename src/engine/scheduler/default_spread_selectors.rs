@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use crate::api::{
-    Kind, LabelRequirement, LabelSelector, Labels, ObjectKey, Operator, Pod, ReplicaSet,
+    Kind, LabelRequirement, LabelSelector, Labels, ObjectKey, Operator, Pod, ReplicaSet, Service,
+    Str,
 };
-use crate::api::{Service, Str};
 use crate::client::SelectorIndex;
 use crate::kernel::{FixedMap, OrderedMap};
 

@@ -4,8 +4,7 @@
 //! Requests are added up once per pod, never inside a loop over nodes.
 
 use crate::api::pod::{Container, RestartPolicy};
-use crate::api::well_known_constants;
-use crate::api::{PodSpec, Quantity, ResourceList, Str};
+use crate::api::{PodSpec, Quantity, ResourceList, Str, well_known_constants};
 
 /// The default CPU request used for scoring \[millicores\].
 /// Source: kubernetes/kubernetes:pkg/scheduler/util/pod_resources.go `DefaultMilliCPURequest`.

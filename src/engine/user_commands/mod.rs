@@ -33,17 +33,13 @@ pub use crate::aliases::user_commands::*;
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::client::ApiClient;
-use crate::client::ClientConfig;
-use crate::client::Incoming;
-use crate::kernel::StartReason;
-use crate::kernel::{OrderedMap, Slot};
-use crate::wire::Cx;
-use crate::wire::Note;
+use crate::client::{ApiClient, ClientConfig, Incoming};
+use crate::kernel::{OrderedMap, Slot, StartReason};
 use crate::wire::api::{ApiCall, ApiOk, Status, StatusReason};
 use crate::wire::credentials::{Credential, Login};
 use crate::wire::etcd::EtcdReply;
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
+use crate::wire::{Cx, Note};
 
 use command_state_machines::{CommandAction, CommandStateMachine};
 use etcdctl::Etcdctl;

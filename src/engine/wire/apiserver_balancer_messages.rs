@@ -3,8 +3,7 @@
 //! It balances connections, not requests (layer 4), as the usual load balancer before a highly
 //! available control plane does; a client keeps its API server until the connection breaks.
 
-use crate::kernel::Digest;
-use crate::kernel::Slot;
+use crate::kernel::{Digest, Slot};
 
 /// The inbox of the balancer.
 #[derive(Clone, Debug)]

@@ -1,7 +1,6 @@
 //! The enum of all components' message types.
 
-use crate::kernel::Digest;
-use crate::kernel::Message;
+use crate::kernel::{Digest, Message};
 
 use super::api::ApiReply;
 use super::apiserver_balancer_messages::BalancerIn;

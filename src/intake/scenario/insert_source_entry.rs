@@ -5,12 +5,11 @@
 
 use super::diagnostic::Diagnostics;
 use super::normalize_windows_paths::{is_absolute, normalize_path};
-use super::ron;
 use super::schema::Scenario;
-use super::settings;
 use super::source::{SourceFiles, Span, join};
 use super::syntax_tree::deserializer::{self, DeserializeContext};
 use super::syntax_tree::{SyntaxNode, Value};
+use super::{ron, settings};
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_insert_source_entry::*;

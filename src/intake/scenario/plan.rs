@@ -9,8 +9,7 @@ use std::sync::Arc;
 
 use crate::api::resource_claims::DriverDevices;
 use crate::api::{Object, ObjectMeta, Service, Taint};
-use crate::cluster::KubernetesVersion;
-use crate::cluster::{DEFAULT_ZONE, InitialSnapshot, NodeSpec};
+use crate::cluster::{DEFAULT_ZONE, InitialSnapshot, KubernetesVersion, NodeSpec};
 use crate::hosts::ManualDeployment;
 use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan};
 use crate::scenario::caveats::{Caveat, CaveatKind};

@@ -2,12 +2,11 @@
 
 use std::borrow::Borrow;
 use std::cmp::Ordering;
-use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::iter::{Flatten, Map};
 use std::marker::PhantomData;
 use std::ops::Index;
-use std::{slice, vec};
+use std::{fmt, slice, vec};
 
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

@@ -9,8 +9,7 @@ use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{SECOND_NANOS, join, quote};
 use crate::json_field_access::Json;
-use crate::label_selector_text;
-use crate::resource_discovery;
+use crate::{label_selector_text, resource_discovery};
 
 const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
 

@@ -9,9 +9,8 @@ use crate::error::{Result, fail};
 use crate::go_formatting::{SECOND_NANOS, format_duration};
 use crate::json_field_access::Json;
 use crate::quantity::{Quantity, QuantityExt};
-use crate::resource_discovery;
-use crate::tab_writer;
 use crate::verbs::{Verb, get};
+use crate::{resource_discovery, tab_writer};
 
 const FLAGS: &str = "l/selector= no-headers sort-by= use-protocol-buffers !show-swap";
 const METRICS: &str = "metrics.k8s.io/v1beta1";

@@ -2,21 +2,18 @@
 
 use crate::kernel::Span;
 
-use super::ServiceDependency;
 use super::builtins::MAX_DEPTH;
 use super::command_duration_models::{
     Argument, CommandModel, contains_word, may_create_files, model_command,
 };
-use super::contacted_hosts;
 use super::container_filesystem::{ContainerFs, is_invalid_program_name};
 use super::daemonizing_servers::{Daemonizes, daemonizes, listen_port};
 use super::interpreter::{CommandPosition, Interpreter, ShellFlow, ShellOptions, Termination};
 use super::lexer::is_name_char;
 use super::parser::parse_script;
 use super::program_argument_checks::{self, ProgramInvocation};
-use super::required_privileges;
-use super::required_startup_files;
 use super::script_stdout::fully_known;
+use super::{ServiceDependency, contacted_hosts, required_privileges, required_startup_files};
 
 /// The assumed duration of an unknown program that is not the last command.
 const SETUP_COMMAND_TIME: Span = Span::secs(1);

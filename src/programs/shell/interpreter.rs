@@ -9,8 +9,7 @@ use crate::api::Str;
 use crate::kernel::{OrderedMap, Span};
 
 use super::builtins::MAX_DEPTH;
-use super::command_duration_models::Argument;
-use super::command_duration_models::contains_word;
+use super::command_duration_models::{Argument, contains_word};
 use super::container_filesystem::ContainerFs;
 use super::parser::{ShellNode, SimpleCommand};
 use super::script_stdout::CapturedOutput;

@@ -6,8 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::Object;
-use crate::kernel::Chunks;
-use crate::kernel::SimTime;
+use crate::kernel::{Chunks, SimTime};
 use crate::scenario::insert_source_entry::with_entries;
 use crate::scenario::steps::Action;
 

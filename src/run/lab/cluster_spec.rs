@@ -2,22 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Str;
 use crate::api::storage_class::DEFAULT_STORAGE_CLASS;
-use crate::cluster::ClusterSpec;
-use crate::cluster::DEFAULT_ZONE;
-use crate::cluster::GroupSpec;
-use crate::cluster::ImageSpec;
-use crate::cluster::NodeSpec;
-use crate::cluster::OUTSIDE_LINK;
-use crate::cluster::OUTSIDE_ZONE;
-use crate::cluster::ZONE_LINK;
-use crate::cluster::ZoneLink;
-use crate::cluster::{CONTAINERD, CRI_O};
-use crate::cluster::{ClientLocation, TrafficSpec};
+use crate::api::{Kind, Object, ObjectKey, Str};
+use crate::cluster::{
+    CONTAINERD, CRI_O, ClientLocation, ClusterSpec, DEFAULT_ZONE, GroupSpec, ImageSpec, NodeSpec,
+    OUTSIDE_LINK, OUTSIDE_ZONE, TrafficSpec, ZONE_LINK, ZoneLink,
+};
 use crate::kernel::SimTime;
 use crate::scenario::plan::{GroupPlan, NodePlan, Plan};
 use crate::scenario::schema::{Addon, Image, Link, RuntimeName, Traffic, Webhook};

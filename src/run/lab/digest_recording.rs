@@ -5,8 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::kernel::SimTime;
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Span};
 
 use super::run::Run;
 

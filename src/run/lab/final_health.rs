@@ -24,8 +24,7 @@ use crate::controllers::hpa::desired_replicas::{
 use crate::controllers::prometheus_operator::{operator_container, set_of, stateful_set};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::CommittedState;
-use crate::programs::Catalog;
-use crate::programs::shell;
+use crate::programs::{Catalog, shell};
 use crate::scenario::default_scenario::should_have_pods;
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;

@@ -6,8 +6,7 @@
 
 use crate::api::Kind;
 use crate::kernel::SimTime;
-use crate::observe::FactId;
-use crate::observe::Observation;
+use crate::observe::{FactId, Observation};
 use crate::scenario::expect::predicate::Predicate;
 
 use super::predicate_evaluation::holds;

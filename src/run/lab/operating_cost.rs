@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-use crate::kernel::SimTime;
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Span};
 use crate::observe::Observation;
 use crate::scenario::expect::upkeep::Upkeep;
 use crate::scenario::plan::APPLY_AT;

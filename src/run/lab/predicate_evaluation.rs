@@ -5,20 +5,10 @@
 pub(super) mod incremental_counts;
 pub(super) mod short_labels;
 
-use crate::api::Deployment;
-use crate::api::Kind;
-use crate::api::Node;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::PodPhase;
-use crate::api::Str;
-use crate::api::WorkloadProgress;
 use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
+use crate::api::{Deployment, Kind, Node, Object, ObjectKey, Pod, PodPhase, Str, WorkloadProgress};
 use crate::kernel::{OrderedSet, SimTime};
-use crate::observe::CommittedState;
-use crate::observe::Observation;
-use crate::observe::is_system_pod;
+use crate::observe::{CommittedState, Observation, is_system_pod};
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
     AccessCheck, Audited, CommandOutputPredicate, EndpointsPredicate, FieldPredicate,

@@ -15,21 +15,11 @@ mod steering;
 use std::sync::{Arc, OnceLock};
 
 use crate::api::Object;
-use crate::cluster::ActorRole;
-use crate::cluster::BuildError;
-use crate::cluster::Cluster;
-use crate::cluster::build;
-use crate::kernel::Digest;
-use crate::kernel::Livelock;
-use crate::kernel::NoopObserver;
-use crate::kernel::Observer;
-use crate::kernel::Sim;
-use crate::kernel::SimTime;
-use crate::kernel::Slot;
-use crate::kernel::Span;
-use crate::kernel::{Detail, OrderedMap};
-use crate::observe::InvariantViolation;
-use crate::observe::Observation;
+use crate::cluster::{ActorRole, BuildError, Cluster, build};
+use crate::kernel::{
+    Detail, Digest, Livelock, NoopObserver, Observer, OrderedMap, Sim, SimTime, Slot, Span,
+};
+use crate::observe::{InvariantViolation, Observation};
 use crate::scenario::context::{ActiveFaults, StepContext};
 use crate::scenario::plan::Plan;
 use crate::wire::kube_proxy_messages::ProxyIn;

@@ -2,12 +2,9 @@
 
 use serde_json::Value;
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
+use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::OrderedMap;
-use crate::observe::FactId;
-use crate::observe::Observation;
+use crate::observe::{FactId, Observation};
 
 /// How an object differs.
 #[derive(Clone, Debug, PartialEq, Eq)]

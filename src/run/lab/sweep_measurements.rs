@@ -1,10 +1,7 @@
 //! Named measurements of a finished run, which a sweep collects.
 
-use crate::api::Kind;
-use crate::api::Pod;
-use crate::api::PodPhase;
-use crate::kernel::SimTime;
-use crate::kernel::Span;
+use crate::api::{Kind, Pod, PodPhase};
+use crate::kernel::{SimTime, Span};
 use crate::observe::{FactKind, is_system_pod};
 use crate::wire::Note;
 

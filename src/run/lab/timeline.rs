@@ -11,8 +11,7 @@ use std::sync::Arc;
 
 use crate::cluster::BuildError;
 use crate::kernel::SimTime;
-use crate::observe::Fact;
-use crate::observe::FactId;
+use crate::observe::{Fact, FactId};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
 

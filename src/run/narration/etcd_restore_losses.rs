@@ -2,9 +2,8 @@
 
 use crate::kernel::SimTime;
 use crate::observe::FactFields;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::narration::RestoreMessage;
+use crate::texts::{Key as _, Lang};
 
 use super::fact_sentence::field;
 use super::number_format;

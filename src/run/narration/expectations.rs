@@ -11,10 +11,9 @@ use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::upkeep::Upkeep;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::scalar_types::{Duration, Ratio};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::verdict::{ExpectationText, VerdictText};
+use crate::texts::{Key as _, Lang};
 
 use super::client_names::client_name;
 use super::number_format;

@@ -1,17 +1,13 @@
 //! Describes one fact in one sentence.
 
-use crate::api::Kind;
-use crate::api::ObjectKey;
-use crate::observe::FactFields;
-use crate::observe::Observation;
-use crate::texts::Key as _;
-use crate::texts::Lang;
+use crate::api::{Kind, ObjectKey};
+use crate::observe::{FactFields, Observation};
 use crate::texts::narration::Narration;
+use crate::texts::{Key as _, Lang};
 
 use super::client_names::client_name;
-use super::etcd_restore_losses;
-use super::fault_target;
 use super::severity_levels::LineSeverity;
+use super::{etcd_restore_losses, fault_target};
 
 #[doc(hidden)]
 pub use crate::aliases::narration_fact_sentence::*;

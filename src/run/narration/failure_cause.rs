@@ -1,16 +1,12 @@
 //! Finds the most likely cause of a failed expectation.
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::ObjectReference;
+use crate::api::{Kind, Object, ObjectKey, ObjectReference};
 use crate::kernel::SimTime;
 use crate::observe::{Fact, FactId, FactKind, Observation, describe_fact, explain};
 use crate::scenario::expect::Expectation;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::texts::Lang;
-use crate::wire::FaultEffect;
-use crate::wire::Note;
+use crate::wire::{FaultEffect, Note};
 
 use super::expectations;
 use super::fact_sentence::format_fact;

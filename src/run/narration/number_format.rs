@@ -1,9 +1,7 @@
 //! Formats times and numbers for each language.
 
-use crate::kernel::SimTime;
-use crate::kernel::Span;
-use crate::texts::Lang;
-use crate::texts::decimal;
+use crate::kernel::{SimTime, Span};
+use crate::texts::{Lang, decimal};
 
 #[doc(hidden)]
 pub use crate::aliases::narration_number_format::*;

@@ -1,22 +1,14 @@
 //! Describes the current state of an object in a few lines.
 
-use crate::api::ConditionStatus;
-use crate::api::Event;
-use crate::api::Kind;
-use crate::api::Node;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::Resource as _;
-use crate::api::Time;
 use crate::api::pod_status::{ContainerState, ContainerStateTerminated, ContainerStatus};
-use crate::api::well_known_constants;
+use crate::api::{
+    ConditionStatus, Event, Kind, Node, Object, ObjectKey, Pod, Resource as _, Time,
+    well_known_constants,
+};
 use crate::kernel::SimTime;
-use crate::observe::CommittedState;
-use crate::observe::{format_quota_usage, status_columns};
-use crate::texts::Key as _;
-use crate::texts::Lang;
+use crate::observe::{CommittedState, format_quota_usage, status_columns};
 use crate::texts::verdict::ExplainText;
+use crate::texts::{Key as _, Lang};
 
 /// An object as kubectl names it.
 pub fn name(kind: Kind, key: &ObjectKey) -> String {

@@ -4,10 +4,9 @@
 //! Unrecognized strings are returned unchanged.
 
 use crate::kernel::Span;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::verdict::ObservationText;
+use crate::texts::{Key as _, Lang};
 
 use super::number_format;
 

@@ -1,8 +1,7 @@
 //! The severity of a line, which determines its symbol, label and colour.
 
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::narration::SymbolLabel;
+use crate::texts::{Key as _, Lang};
 
 /// The severity of a line, which determines its symbol and color.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,9 +6,8 @@ use crate::api::{
     StorageClass, Str, VolumeAttachment,
 };
 use crate::observe::CommittedState;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::verdict::StorageStatusText;
+use crate::texts::{Key as _, Lang};
 
 /// Describes the storage status of a pod or claim, one sentence per claim.
 pub(super) fn describe_storage(object: &Object, model: &CommittedState, lang: Lang) -> Vec<String> {

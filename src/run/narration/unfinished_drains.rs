@@ -1,8 +1,7 @@
 //! Sentences for drains that wait or have failed.
 
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::verdict::VerdictText;
+use crate::texts::{Key as _, Lang};
 
 pub use crate::lab::unfinished_drains::{DrainStatus, UnfinishedDrain, unfinished_drains};
 

@@ -10,10 +10,9 @@ use crate::lab::{
 use crate::observe::BrokenProperty;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::verdict::{VerdictStatusText, VerdictText as W};
+use crate::texts::{Key as _, Lang};
 
 use super::client_names::client_name;
 use super::{expectations, failure_cause, number_format, object_state, observed_values};

@@ -21,12 +21,13 @@ pub mod views_a {
         FactFieldLabel as FieldWords, MetricsViewText as FigureWords, NetworkViewText as NetWords,
         ObjectViewText as ObjectWords,
     };
-    pub use super::views::{
-        cluster_map::ClusterMapText, events::EventLogText, fact_fields::FactFieldLabel,
-    };
-    pub use super::views::{
-        metrics::MetricsViewText, net::NetworkViewText, objects::ObjectViewText, why::CauseViewText,
-    };
+    pub use super::views::cluster_map::ClusterMapText;
+    pub use super::views::events::EventLogText;
+    pub use super::views::fact_fields::FactFieldLabel;
+    pub use super::views::metrics::MetricsViewText;
+    pub use super::views::net::NetworkViewText;
+    pub use super::views::objects::ObjectViewText;
+    pub use super::views::why::CauseViewText;
 }
 #[doc(hidden)]
 pub mod views_b {
@@ -35,6 +36,8 @@ pub mod views_b {
         MessageViewText as MessageWords, RaftViewText as RaftWords,
         RequestViewText as RequestWords, SchedulerViewText as SchedulerWords,
     };
-    pub use super::views::{api_requests::RequestViewText, scheduler::SchedulerViewText};
-    pub use super::views::{messages::MessageViewText, raft::RaftViewText};
+    pub use super::views::api_requests::RequestViewText;
+    pub use super::views::messages::MessageViewText;
+    pub use super::views::raft::RaftViewText;
+    pub use super::views::scheduler::SchedulerViewText;
 }

@@ -1,7 +1,6 @@
 //! Container behavior derived from the container's command.
 
-use prova::api::pod::ContainerStatus;
-use prova::api::pod::RestartPolicy;
+use prova::api::pod::{ContainerStatus, RestartPolicy};
 use prova::api::{Container, Pod, PodPhase, Str};
 use prova::kernel::Span;
 

@@ -4,8 +4,7 @@
 //! addressed by number or by role: `leader`, `follower1`, `follower2`. `ask …` does not wait for the
 //! response; `run` prints the responses that have arrived.
 
-use crate::dialogue;
-use crate::etcd_harness;
+use crate::{dialogue, etcd_harness};
 
 mod formatting;
 

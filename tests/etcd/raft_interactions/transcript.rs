@@ -1,7 +1,8 @@
 //! Writes our values in the notation of upstream's transcripts, and selects the lines to compare.
 
-use prova::raft::{Body, ConfChange, Data, Entry, Message, NodeId, Position, Progress};
-use prova::raft::{ProgressState, Snapshot};
+use prova::raft::{
+    Body, ConfChange, Data, Entry, Message, NodeId, Position, Progress, ProgressState, Snapshot,
+};
 
 /// A proposal and its text in upstream's format.
 #[derive(Debug, Clone)]

@@ -8,9 +8,9 @@ use prova::api::service_traffic::{HintTarget, Hints};
 use prova::api::well_known_constants::LABEL_ZONE;
 use prova::api::{EndpointSlice, Kind, Labels, Node, Object, Pod, Resource, Service, Str};
 use prova::controllers::endpoint_slice::changes_since_sync::SyncScope;
-use prova::controllers::endpoint_slice::reconciler::{self, SliceChanges};
+use prova::controllers::endpoint_slice::pods_to_endpoints;
+use prova::controllers::endpoint_slice::reconciler::{self, SliceChanges, same_labels};
 use prova::controllers::endpoint_slice::topology_hints::{self, ZoneAmounts};
-use prova::controllers::endpoint_slice::{pods_to_endpoints, reconciler::same_labels};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};

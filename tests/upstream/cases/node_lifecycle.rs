@@ -19,8 +19,7 @@ use prova::controllers::taint_eviction::{
     EvictionEvent, EvictionTimer, TimerDecision, TolerationTime, min_toleration_time,
     toleration_time,
 };
-use prova::kernel::OrderedMap;
-use prova::kernel::{SimTime, Span};
+use prova::kernel::{OrderedMap, SimTime, Span};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, first_field, text_or};

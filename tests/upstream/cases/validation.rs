@@ -1,8 +1,7 @@
 //! `k8s/validation`: which names and objects the API server refuses, and why.
 
-use prova::api::name_syntax;
 use prova::api::validation::{self, ErrorType, FieldError};
-use prova::api::{IntOrString, Kind, Object};
+use prova::api::{IntOrString, Kind, Object, name_syntax};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};

@@ -120,7 +120,8 @@ pub fn backend_ref_error(
 
 #[cfg(test)]
 mod tests {
-    use super::super::{REFERENCE_GRANT, tests::stored};
+    use super::super::REFERENCE_GRANT;
+    use super::super::tests::stored;
     use super::*;
     use crate::api::{Kind, Object};
     use serde_json::{Value, json};

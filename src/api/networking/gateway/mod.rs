@@ -19,10 +19,9 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use crate::api::json_deserializer;
 use crate::api::kind::CustomKind;
 use crate::api::kind_metadata::{KindMetadata, facts};
-use crate::api::{Kind, LabelSelector, ObjectKey, Str, Time, Unstructured};
+use crate::api::{Kind, LabelSelector, ObjectKey, Str, Time, Unstructured, json_deserializer};
 
 pub use backend_refs::{BackendRefError, ReferenceGrantSpec, backend_ref_error};
 pub use route_attachment::{AttachmentError, accepted_hostnames};

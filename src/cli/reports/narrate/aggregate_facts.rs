@@ -4,15 +4,12 @@
 //! reaches a maximum age. It is then printed as one line with its start time.
 
 use crate::api::{Kind, Node, ObjectKey, Resource as _, well_known_constants};
-use crate::kernel::Span;
-use crate::kernel::{OrderedMap, OrderedSet, SimTime};
-use crate::observe::FactFields;
-use crate::observe::Observation;
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
+use crate::observe::{FactFields, Observation};
 use crate::scenario::Plan;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::narration::Narration;
+use crate::texts::{Key as _, Lang};
 
 use super::fact_group_summaries::{FactGroup, FactGroupKey};
 use super::fold_repeats::RepeatCollapser;

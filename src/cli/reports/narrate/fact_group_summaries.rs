@@ -1,10 +1,8 @@
 //! Groups of related facts, and their summary lines.
 
-use crate::kernel::Span;
-use crate::kernel::{OrderedMap, OrderedSet, SimTime};
-use crate::texts::Key as _;
-use crate::texts::Lang;
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::texts::narration::Narration;
+use crate::texts::{Key as _, Lang};
 
 use super::ordered_line_buffer::{LineSlot, NarrationLine};
 use crate::narration::{LineSeverity, number_format};

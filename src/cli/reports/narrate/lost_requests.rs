@@ -1,11 +1,9 @@
 //! Narrates lost requests as episodes with a start and an end.
 
-use crate::kernel::Span;
-use crate::kernel::{OrderedMap, SimTime};
+use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::FactFields;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::narration::Narration;
+use crate::texts::{Key as _, Lang};
 
 use super::ordered_line_buffer::{LineSlot, NarrationLine, OrderedLineBuffer};
 use crate::narration::fact_sentence::describe_lost_request;

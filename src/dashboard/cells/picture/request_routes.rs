@@ -4,10 +4,9 @@ use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClientRoute, ClusterPicture, ElementState};
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
+use crate::texts::{Key as _, Lang};
 
 use super::canvas::PictureCanvas;
 use super::view_frame::draw_client_summary;

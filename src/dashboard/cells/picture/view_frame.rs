@@ -7,9 +7,8 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::screen_model::{Screen, TimelineStrip};
 use crate::kernel::{SimTime, Span};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::texts::{Key as _, Lang};
 
 use super::canvas::PictureCanvas;
 use super::time_axis::{self, draw_timeline};

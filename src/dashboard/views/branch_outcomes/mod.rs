@@ -19,9 +19,8 @@ use crate::dashboard::picture::{
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::lab::{MarkKind, Timeline};
 use crate::observe::{Observation, ResponseCounts};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::compare::BranchOutcomeText as W;
+use crate::texts::{Key as _, Lang};
 
 use super::shared_helpers::display_key;
 use workload_availability::AvailabilityHistory;

@@ -1,16 +1,12 @@
 //! Summarizes the difference in outcome in one sentence, and explains the number of lost requests.
 
-use crate::api::ConditionStatus;
-use crate::api::Object;
-use crate::api::Str;
-use crate::api::well_known_constants;
+use crate::api::{ConditionStatus, Object, Str, well_known_constants};
 use crate::dashboard::picture::{BranchComparison, TimeDifference, WorkloadAvailability};
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
 use crate::observe::{FactKind, Observation};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::compare::{BranchChangeText, BranchOutcomeText as W};
+use crate::texts::{Key as _, Lang};
 
 const NOISE_THRESHOLD: Span = Span::millis(100);
 /// Times closer than this count as equal.

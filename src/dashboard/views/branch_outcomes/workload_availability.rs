@@ -3,11 +3,7 @@
 //! A pod counts while it is Ready and its machine is running. This reflects what clients experience, since
 //! Kubernetes detects a dead machine much later.
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Str;
-use crate::api::well_known_constants;
+use crate::api::{Kind, Object, ObjectKey, Str, well_known_constants};
 use crate::cluster::ActorRole;
 use crate::dashboard::picture::AvailabilityGap;
 use crate::kernel::{KernelNote, OrderedMap, OrderedSet, SimTime, Slot};

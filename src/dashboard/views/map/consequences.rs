@@ -2,10 +2,9 @@
 //! endpoints, and countdowns.
 
 use crate::dashboard::picture::{ClusterPicture, ElementState, Layer, PodDisplayState};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::texts::dashboard::views::map_layers::LayerHeadline as W;
+use crate::texts::{Key as _, Lang};
 
 use super::layers::{Concerns, HeadlineText};
 

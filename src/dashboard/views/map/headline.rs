@@ -8,10 +8,9 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Span;
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
 use crate::texts::dashboard::views::map_layers::LayerHeadline;
+use crate::texts::{Key as _, Lang};
 
 use super::consequences;
 use super::layers::{Concerns, HeadlineText};

@@ -36,9 +36,7 @@ mod tables_without_kubernetes;
 mod without_kubernetes;
 mod workload_state;
 
-use crate::api::Kind;
-use crate::api::ObjectKey;
-use crate::api::well_known_constants;
+use crate::api::{Kind, ObjectKey, well_known_constants};
 use crate::cluster::ElectionGroup;
 use crate::dashboard::page_model::{Block, Page, Target, Text};
 use crate::dashboard::picture::{
@@ -51,9 +49,8 @@ use crate::texts::dashboard::views::cluster_map as words;
 pub(super) use etcd_member_state::{is_partitioned, leader, member_role};
 pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;
 
-use super::View;
-use super::cluster_map_list;
 use super::shared_helpers::is_alive;
+use super::{View, cluster_map_list};
 
 pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::HINT), page)
     .with_detail_page(detail_page)

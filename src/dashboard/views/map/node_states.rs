@@ -1,14 +1,9 @@
 //! Collects the reported and the actual state of every machine.
 
-use crate::api::ConditionStatus;
-use crate::api::KeyRef;
-use crate::api::Kind;
-use crate::api::Node as NodeText;
-use crate::api::ObjectKey;
-use crate::api::Resource as _;
-use crate::api::Str;
-use crate::api::Taint;
-use crate::api::well_known_constants;
+use crate::api::{
+    ConditionStatus, KeyRef, Kind, Node as NodeText, ObjectKey, Resource as _, Str, Taint,
+    well_known_constants,
+};
 use crate::cluster::{ActorRole, ClusterMachine};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{

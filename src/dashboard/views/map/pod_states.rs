@@ -1,12 +1,9 @@
 //! Collects the pods that actually run on a machine, and the pending ones.
 
-use crate::api::Condition;
-use crate::api::ObjectKey;
-use crate::api::Pod as PodText;
-use crate::api::Resource as _;
-use crate::api::Str;
-use crate::api::well_known_constants;
-use crate::api::{Event, Kind, PodPhase, Time};
+use crate::api::{
+    Condition, Event, Kind, ObjectKey, Pod as PodText, PodPhase, Resource as _, Str, Time,
+    well_known_constants,
+};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
     MachineFault, PendingPodView, PendingReason, PodDisplayState, PodView, UnhealthyPod,

@@ -1,10 +1,6 @@
 //! The latest events, one plain line each: actor, action and target.
 
-use crate::api::Kind;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::Resource as _;
-use crate::api::Str;
+use crate::api::{Kind, ObjectKey, Pod, Resource as _, Str};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::view_context::ViewContext;
@@ -12,9 +8,8 @@ use crate::kernel::{SimTime, Span};
 use crate::narration::fact_sentence::{format_fact, workload_of};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::PictureLogText as W;
+use crate::texts::{Key as _, Lang};
 use crate::wire::Note;
 
 const ENTRIES_MAX: usize = 3;

@@ -1,13 +1,9 @@
 //! Collects the state of Deployment rollouts and of the autoscaler.
 
-use crate::api::Deployment;
-use crate::api::HorizontalPodAutoscaler;
-use crate::api::Kind;
-use crate::api::ObjectKey;
-use crate::api::ReplicaSet;
-use crate::api::Resource as _;
-use crate::api::Str;
-use crate::api::well_known_constants;
+use crate::api::{
+    Deployment, HorizontalPodAutoscaler, Kind, ObjectKey, ReplicaSet, Resource as _, Str,
+    well_known_constants,
+};
 use crate::dashboard::picture::{AutoscalerView, RolloutView};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;

@@ -6,8 +6,7 @@
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::api::json_deserializer;
-use crate::api::{Kind, Object, Str};
+use crate::api::{Kind, Object, Str, json_deserializer};
 use crate::kernel::Digest;
 
 use super::super::authenticate::UserIdentity;

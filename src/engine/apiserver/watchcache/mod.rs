@@ -12,8 +12,7 @@ mod watchers;
 
 use std::sync::Arc;
 
-use crate::api::KeyRef;
-use crate::api::{Kind, Object, ObjectKey, Str};
+use crate::api::{KeyRef, Kind, Object, ObjectKey, Str};
 use crate::kernel::{OrderedSet, Shared, SharedMap, Slot, SortedMap};
 use crate::wire::Cx;
 use crate::wire::api::{FieldSelector, Scope, WatchChange, WatchId};

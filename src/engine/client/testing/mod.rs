@@ -8,12 +8,10 @@ use crate::kernel::{
     Event, LinkSpec, Links, NoteRecord, Observer, OrderedMap, Sim, SiteId, Slot, Span, StartReason,
     World,
 };
-use crate::wire::Cx;
-use crate::wire::Msg;
-use crate::wire::Note;
 use crate::wire::api::ApiReply;
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::apiserver_messages::{ApiServerIn, ApiServerTimer};
+use crate::wire::{Cx, Msg, Note};
 
 mod fake_api_server;
 mod fake_server_store;

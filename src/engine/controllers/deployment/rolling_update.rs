@@ -128,9 +128,8 @@ pub fn scale_down_old(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::IntOrString;
-    use crate::api::Uid;
     use crate::api::deployment::RollingUpdate;
+    use crate::api::{IntOrString, Uid};
 
     fn replica_set(uid: u64, replicas: i32, available: i32) -> Arc<ReplicaSet> {
         let mut rs = ReplicaSet::default();

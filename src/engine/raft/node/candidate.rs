@@ -1,8 +1,7 @@
 //! The candidate role: pre-vote, then the election.
 
 use super::{Node, RoleState};
-use crate::raft::log_value_types::Data;
-use crate::raft::log_value_types::NodeId;
+use crate::raft::log_value_types::{Data, NodeId};
 use crate::raft::message::{Body, VoteKind};
 use crate::raft::quorum::{Tally, Votes};
 use crate::raft::ready::Fact;

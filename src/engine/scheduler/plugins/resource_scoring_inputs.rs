@@ -2,8 +2,7 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/noderesources/resource_allocation.go.
 
-use crate::api::Str;
-use crate::api::well_known_constants;
+use crate::api::{Str, well_known_constants};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 use crate::scheduler::resource_amounts::is_scalar;
 

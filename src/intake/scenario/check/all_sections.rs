@@ -1,9 +1,8 @@
 //! Checks each section of a scenario in turn.
 
-use super::initial_node_count;
 use super::name_inventory::{NODE_LIMIT, machine_names, scale_up_node_names};
 use super::without_kubernetes::check_manual_deployment;
-use super::{ScenarioChecker, check_contradictions};
+use super::{ScenarioChecker, check_contradictions, initial_node_count};
 use crate::cluster::KubernetesVersion;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::scenario::diagnostic::Diagnostic;

@@ -36,8 +36,7 @@ use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{FileId, SourceLocation, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::CodeText;
-use crate::texts::diagnostics::{component_flags, contradictions};
+use crate::texts::diagnostics::{CodeText, component_flags, contradictions};
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_check::*;

@@ -1,11 +1,6 @@
 //! Deferred actions: the end of a fault, or another step.
 
-use crate::kernel::CutId;
-use crate::kernel::Dist;
-use crate::kernel::EventId;
-use crate::kernel::SimTime;
-use crate::kernel::Slot;
-use crate::kernel::Span;
+use crate::kernel::{CutId, Dist, EventId, SimTime, Slot, Span};
 use crate::scenario::faults::recover;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Action, FaultDescription};

@@ -14,23 +14,9 @@ mod resolve_targets;
 
 use std::sync::Arc;
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::api::Str;
-use crate::cluster::ActorRole;
-use crate::cluster::Backup;
-use crate::cluster::Cluster;
-use crate::kernel::Dist;
-use crate::kernel::EventId;
-use crate::kernel::LinkSpec;
-use crate::kernel::Sim;
-use crate::kernel::SimTime;
-use crate::kernel::SiteId;
-use crate::kernel::Slot;
-use crate::kernel::Span;
-use crate::kernel::{CutId, OrderedMap};
+use crate::api::{Kind, Object, ObjectKey, Pod, Str};
+use crate::cluster::{ActorRole, Backup, Cluster};
+use crate::kernel::{CutId, Dist, EventId, LinkSpec, OrderedMap, Sim, SimTime, SiteId, Slot, Span};
 use crate::scenario::faults::{crash, lose_disk};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::etcdctl::STAYS_REMOVED;

@@ -1,17 +1,8 @@
 //! Resolves a step's targets to processes, sites and objects when the step is executed.
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::ObjectKey;
-use crate::api::Pod;
-use crate::cluster::ActorRole;
-use crate::cluster::Cluster;
-use crate::cluster::ElectionGroup;
-use crate::cluster::OUTSIDE_ZONE;
-use crate::kernel::ActorState;
-use crate::kernel::Sim;
-use crate::kernel::SiteId;
-use crate::kernel::Slot;
+use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::cluster::{ActorRole, Cluster, ElectionGroup, OUTSIDE_ZONE};
+use crate::kernel::{ActorState, Sim, SiteId, Slot};
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::target::{Election, FaultTarget};
 

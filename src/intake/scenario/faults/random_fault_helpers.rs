@@ -1,7 +1,6 @@
 //! Helpers for random faults: choosing targets and durations, and shrinking.
 
-use crate::api::Kind;
-use crate::api::Object;
+use crate::api::{Kind, Object};
 use crate::kernel::{Span, Stream};
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::{Duration, ObjectRef};

@@ -45,8 +45,7 @@ use crate::kernel::Stream;
 use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{self, Fault, FaultTargets};
-use crate::texts::Lang;
-use crate::texts::LocalizedText;
+use crate::texts::{Lang, LocalizedText};
 
 pub use dashboard_menu_actions::{OfferedAction, SelectedTarget};
 pub use step_trait::{FaultDescription, StepAction, StepEffect};

@@ -6,8 +6,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-use super::OfferedAction;
-use super::SelectedTarget;
+use super::{OfferedAction, SelectedTarget};
 
 /// The interface through which other modules validate, execute and describe a scenario step.
 pub trait StepAction {

@@ -8,11 +8,10 @@ use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::go_formatting::SECOND_NANOS;
 use crate::json_field_access::Json;
-use crate::label_selector_text;
 use crate::output_formats::{self, PrintFormat, Printer};
-use crate::resource_discovery;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, name_operand, new_object};
+use crate::{label_selector_text, resource_discovery};
 
 const GROUP: &str = "rbac.authorization.k8s.io";
 const API_VERSION: &str = "rbac.authorization.k8s.io/v1";

@@ -8,11 +8,10 @@ use crate::context::Context;
 use crate::error::{Catch, Result};
 use crate::go_formatting::{join, non_empty_or};
 use crate::json_field_access::Json;
-use crate::label_selector_text;
-use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
     LABELS_AND_ANNOTATIONS, METADATA, NAME, NAME_AND_NAMESPACE, fill, fill_each, list_section,
 };
+use crate::{label_selector_text, resource_discovery};
 
 fn list_endpoint_slices(
     cx: &mut Context<'_>,

@@ -7,14 +7,13 @@ use crate::context::Context;
 use crate::error::{Catch, Result};
 use crate::go_formatting::{join, non_empty_or};
 use crate::json_field_access::Json;
-use crate::label_selector_text;
-use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
     LABELS_AND_ANNOTATIONS, METADATA, NAME_AND_NAMESPACE, fill, fill_each, format_controlled_by,
     list_section,
 };
 use crate::verbs::describe::pod::describe_pod_template;
 use crate::verbs::{rollout, target_pod};
+use crate::{label_selector_text, resource_discovery};
 
 const CREATED: &str = "CreationTimestamp:\t{metadata.creationTimestamp:time}\n";
 

@@ -9,14 +9,12 @@ use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
-use crate::label_selector_text;
 use crate::object_selection::ResourceInfo;
 use crate::output_formats::{self, PrintFormat, Printer};
-use crate::resource_discovery;
-use crate::tab_writer;
 use crate::verbs::describe::template_text;
 use crate::verbs::rollout::{USAGE, group_kind, select_workloads};
 use crate::verbs::{FILES, Verb};
+use crate::{label_selector_text, resource_discovery, tab_writer};
 
 pub(in crate::verbs) const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
 

@@ -3,9 +3,8 @@
 use crate::kernel::OrderedMap;
 use crate::lab::Verdict;
 use crate::scenario::caveats::Caveat;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::verdict::VerdictStatusText;
+use crate::texts::{Key as _, Lang};
 
 /// The maximum number of names in a list.
 const NAMES_MAX: usize = 3;

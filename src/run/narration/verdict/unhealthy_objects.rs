@@ -5,9 +5,8 @@ use crate::lab::{HostFailure, MissingReference, UnhealthyReason};
 use crate::narration::client_names::client_name;
 use crate::narration::{object_state, observed_values};
 use crate::observe::CommittedState;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::verdict::VerdictText;
+use crate::texts::{Key as _, Lang};
 
 /// The maximum number of containers listed per machine.
 const NAMED_MAX: usize = 4;
