@@ -23,7 +23,7 @@ mod value_conversion;
 
 use std::sync::LazyLock;
 
-use crate::cluster::{Configs, SettingError, settings};
+use crate::cluster::{self, Configs, settings};
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::source::SourceFiles;
@@ -140,8 +140,11 @@ impl SettingInfo {
     /// Checks whether the engine accepts the text without conversion.
     fn read(&self, text: &str) -> Result<(), &'static str> {
         match Configs::default().set(&self.full_name(), text) {
-            Err(SettingError::Value(_, _, expected)) => Err(expected),
-            Ok(()) | Err(SettingError::Unknown(_) | SettingError::Ambiguous(..)) => Ok(()),
+            Err(cluster::SettingError::Value(_, _, expected)) => Err(expected),
+            Ok(())
+            | Err(cluster::SettingError::Unknown(_) | cluster::SettingError::Ambiguous(..)) => {
+                Ok(())
+            }
         }
     }
 
