@@ -158,6 +158,9 @@ pub(super) fn merge<D: Serialize + DeserializeOwned, T: DeserializeOwned>(
     let lang = screen.lang;
     let opened = ShardDirectory::open(Path::new(name), verb, expected, lang);
     let (folder, job) = opened.map_err(|text| report_error(&text, CliExit::Io, screen))?;
+    if let Some(warning) = folder.release_warning(lang) {
+        screen.error(&warning);
+    }
     for file in folder.stray_files() {
         screen.error(&ShardText::Stray.fill(lang, &[("file", file)]));
     }

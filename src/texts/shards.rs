@@ -38,6 +38,10 @@ crate::texts! {
             tr: "{folder} klasöründeki parçalar başka bir komuta ait; birleştirmek için: prova {shell_verb} --merge {shell_folder}",
             en: "{folder} holds the shards of another command; to merge them: prova {shell_verb} --merge {shell_folder}",
         },
+        EarlierRelease {
+            tr: "{folder} klasöründeki sonuçlar Prova {found} sürümüne ait; aynı tohum bu sürümde farklı sonuç verebilir\n  eksik parça varsa o sürümle çalıştırın",
+            en: "the results in {folder} are from Prova {found}; the same seed may give another result in this version\n  run any missing shards with that version",
+        },
         MergeWithOtherBuild {
             tr: "{folder} klasörünü Prova {found} yazmış, bu ise {wanted}\n  o sürümle birleştirin ya da parçaları yeni bir klasöre yeniden oynatın",
             en: "{folder} was written by Prova {found}, and this is {wanted}\n  merge with that version, or run the shards again into a new folder",

@@ -202,28 +202,14 @@ fn a_catalog_entry_still_determines_how_its_image_behaves() {
     }
 }
 
-/// A merge may rerun seeds, so it refuses the shards of another build. Replacing the build ID shows
-/// that nothing else keeps them from being read.
 #[test]
-fn shard_folders_are_readable_but_merged_only_by_the_build_that_wrote_them() {
+fn shard_folders_merge_with_a_warning_that_names_their_release() {
     let folder = TestDir::from_0_2_0("shards");
-    run_ok(&folder, "sweep apps.ron --seeds 1..1 --shard 1/1 --out current");
-    let [stored, current] = ["sweep", "current"].map(|name| {
-        let job = first_json_line(&folder, &format!("{name}/prova-job.json"));
-        job["job"]["build"].as_str().unwrap().to_owned()
-    });
-    for (verb, shards, field, expected) in
-        [("sweep", 2, "samples", json!([4, 4, 4])), ("storm", 1, "faults", json!(14))]
+    for (verb, field, expected) in
+        [("sweep", "samples", json!([4, 4, 4])), ("storm", "faults", json!(14))]
     {
-        let merge = format!("{verb} --merge {verb} --json");
-        if stored != current {
-            let output = folder.run(&merge);
-            assert!(output.code == 6 && output.contains(&stored), "{output:?}");
-        }
-        folder.replace(&format!("{verb}/prova-job.json"), &stored, &current);
-        for index in 1..=shards {
-            folder.replace(&format!("{verb}/shard-{index}-of-{shards}.jsonl"), &stored, &current);
-        }
-        assert_eq!(run_ok(&folder, &merge).json()[field], expected);
+        let output = run_ok(&folder, &format!("{verb} --merge {verb} --json"));
+        assert_eq!(output.json()[field], expected);
+        assert!(output.contains("are from Prova 0.2.0+"), "{output:?}");
     }
 }

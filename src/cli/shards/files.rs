@@ -160,7 +160,7 @@ impl ShardDirectory {
         let JobFile::<Value> { job: stored, description, .. } =
             serde_json::from_str(&text).map_err(|_| damaged())?;
         let folder = path.display().to_string();
-        if stored.build != current_build() {
+        if stored.build != current_build() && !is_earlier_release(&stored.build) {
             let args = [("folder", folder), ("found", stored.build), ("wanted", current_build())];
             return Err(ShardText::MergeWithOtherBuild.fill(lang, &args));
         }
@@ -172,8 +172,10 @@ impl ShardDirectory {
         let description = serde_json::from_value(description).map_err(|_| damaged())?;
         let (command, seeds) = (stored.command.clone(), stored.seeds.clone());
         let job = ShardedJob { verb, command, seeds, description };
-        let identity =
-            |job: &ShardedJob<D>| JobIdentity::new(job, stored.shards).map_err(|_| damaged());
+        let identity = |job: &ShardedJob<D>| match JobIdentity::new(job, stored.shards) {
+            Ok(identity) => Ok(JobIdentity { build: stored.build.clone(), ..identity }),
+            Err(_) => Err(damaged()),
+        };
         let is_valid = (1..=MAX_SHARDS).contains(&stored.shards) && !stored.seeds.is_empty();
         if !is_valid || identity(&job)? != stored {
             return Err(damaged());
@@ -184,6 +186,14 @@ impl ShardDirectory {
             return Err(other_job_message(path, &stored, &expected, lang));
         }
         Ok((ShardDirectory { path: path.to_owned(), identity: stored }, job))
+    }
+
+    /// Warns that the results come from an earlier release, whose seeds may run differently.
+    pub(super) fn release_warning(&self, lang: Lang) -> Option<String> {
+        let args =
+            [("folder", self.path.display().to_string()), ("found", self.identity.build.clone())];
+        is_earlier_release(&self.identity.build)
+            .then(|| ShardText::EarlierRelease.fill(lang, &args))
     }
 
     pub(super) fn shards(&self) -> impl Iterator<Item = JobShard> {
@@ -261,6 +271,13 @@ impl ShardDirectory {
         };
         write().map_err(|error| write_error_message(&file, &error, lang))
     }
+}
+
+fn is_earlier_release(build: &str) -> bool {
+    let version = |build: &str| -> Option<Vec<u64>> {
+        build.split(['+', '-']).next()?.split('.').map(|number| number.parse().ok()).collect()
+    };
+    version(build).zip(version(&current_build())).is_some_and(|(stored, current)| stored < current)
 }
 
 fn current_build() -> String {
