@@ -148,7 +148,7 @@ impl Bench<'_> {
             }
             BackgroundLoad::Preemptors => self.preempt(pod(other, json!({"priority": 10}), "4")),
             BackgroundLoad::Deletions => {
-                drop(self.snapshot.remove_pod(Uid::new(u64::from(round) + 1)))
+                self.snapshot.remove_pod(Uid::new(u64::from(round) + 1));
             }
         }
     }

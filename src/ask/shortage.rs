@@ -122,18 +122,14 @@ pub(super) fn diagnose(
         |pod: &&&Arc<Pod>| !pod.is_ready() && !is_lost(pod) && !pod.metadata.is_terminating();
     if let Some(pod) = pods.iter().find(starting) {
         let reason = truncate_lines(&why_not_ready(pod, model));
-        return plain(
-            localize!(lang, ProblemText::NotReady, pod = pod.metadata.name, why = reason),
-            true,
-        );
+        let text = localize!(lang, ProblemText::NotReady, pod = pod.metadata.name, why = reason);
+        return plain(text, true);
     }
     let lost = pods.iter().find(is_lost)?;
     let (pod, node) = (&lost.metadata.name, &lost.spec.node_name);
     if lost.metadata.is_terminating() && workload.owner.0 == Kind::StatefulSet {
-        return plain(
-            localize!(lang, ProblemText::StatefulSetWaits, pod = pod, node = node),
-            false,
-        );
+        let text = localize!(lang, ProblemText::StatefulSetWaits, pod = pod, node = node);
+        return plain(text, false);
     }
     plain(localize!(lang, ProblemText::NotEvicted, pod = pod, node = node), true)
 }

@@ -85,14 +85,7 @@ pub fn measure(plan: Plan, numbers: &[&MeasuredNumber]) -> Result<Vec<Option<u64
             *value = instant_value(&number.of, &run);
         }
     }
-    while !run.is_over() && met_expectations(&run).len() < waits {
-        run.play_until(run.now() + POLL_INTERVAL);
-    }
-    let outcomes = run.outcomes();
-    let mut times = outcomes.iter().map(|outcome| match outcome {
-        ExpectationOutcome::Held(at) => *at,
-        ExpectationOutcome::Broken(_) => None,
-    });
+    let mut times = await_expectations(&mut run, waits).into_iter();
     let values = numbers.iter().zip(instant).map(|(number, instant)| {
         let [from, until] = time_window(number, end);
         let window = |client: &str| {
@@ -136,6 +129,19 @@ pub fn measure(plan: Plan, numbers: &[&MeasuredNumber]) -> Result<Vec<Option<u64
         }
     });
     Ok(values.collect())
+}
+
+/// Runs until `waits` expectations are met or the run ends, and returns when each was met.
+fn await_expectations(run: &mut Run, waits: usize) -> Vec<Option<SimTime>> {
+    while !run.is_over() && met_expectations(run).len() < waits {
+        run.play_until(run.now() + POLL_INTERVAL);
+    }
+    let outcomes = run.outcomes();
+    let times = outcomes.iter().map(|outcome| match outcome {
+        ExpectationOutcome::Held(at) => *at,
+        ExpectationOutcome::Broken(_) => None,
+    });
+    times.collect()
 }
 
 /// The start and end of a measurement in a run that lasts until `end`.

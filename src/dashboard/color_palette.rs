@@ -109,11 +109,11 @@ impl Palette {
     /// Converts `buffer` to indexed colours, for a terminal without true colour.
     pub fn lower(&self, buffer: &mut Buffer) {
         for cell in &mut buffer.content {
-            (cell.fg, cell.bg) = (self.to_indexed(cell.fg), self.to_indexed(cell.bg));
+            (cell.fg, cell.bg) = (self.indexed_color(cell.fg), self.indexed_color(cell.bg));
         }
     }
 
-    fn to_indexed(&self, colour: Color) -> Color {
+    fn indexed_color(&self, colour: Color) -> Color {
         if let Color::Rgb(red, green, blue) = colour {
             let packed = u32::from_be_bytes([0, red, green, blue]);
             let index = self.rgb.iter().position(|entry| *entry == packed);

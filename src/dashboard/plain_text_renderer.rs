@@ -143,20 +143,24 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
             .filter(|line| line.text != title);
         lines.extend(page_lines.map(in_panel(panel.focus)));
     }
-    if let Some(strip) = &screen.strip {
-        let args =
-            [("now", number_format::timestamp(lang, strip.now)), ("end", strip.end_words(lang))];
-        lines.push(plain(DashboardText::SpokenStrip.fill(lang, &args)));
-        for mark in &strip.marks {
-            let args =
-                [("at", number_format::timestamp(lang, mark.at)), ("name", mark.name.clone())];
-            let key = if mark.at > strip.known {
-                DashboardText::SpokenAhead
-            } else {
-                DashboardText::SpokenMark
-            };
-            lines.push(plain(key.fill(lang, &args)));
-        }
+    lines.extend(timeline_sentences(screen).into_iter().map(plain));
+    lines
+}
+
+fn timeline_sentences(screen: &Screen) -> Vec<String> {
+    let Some(strip) = &screen.strip else { return Vec::new() };
+    let lang = screen.lang;
+
+    let args = [("now", number_format::timestamp(lang, strip.now)), ("end", strip.end_words(lang))];
+    let mut lines = vec![DashboardText::SpokenStrip.fill(lang, &args)];
+    for mark in &strip.marks {
+        let args = [("at", number_format::timestamp(lang, mark.at)), ("name", mark.name.clone())];
+        let key = if mark.at > strip.known {
+            DashboardText::SpokenAhead
+        } else {
+            DashboardText::SpokenMark
+        };
+        lines.push(key.fill(lang, &args));
     }
     lines
 }

@@ -245,23 +245,11 @@ impl FitExperiment {
     ) {
         let (model, mut planner) = (trial.model(), RemedyPlanner::default());
         for line in errors.iter().flat_map(|error| error.lines()) {
-            outcome.record_failure(
-                trial,
-                (trial.start, self.name.clone()),
-                localize!(lang, ProblemText::ApplyRefused),
-                truncate_lines(line),
-            );
-            let named = self.objects.iter().find(|object| {
-                let suffix = if object.kind() == Kind::CronJob { "-manual" } else { "" };
-                ["", suffix]
-                    .iter()
-                    .any(|ending| line.contains(&format!("\"{}{ending}\"", object.meta().name)))
-            });
-            planner.push(
-                named
-                    .into_iter()
-                    .flat_map(|object| quota_remedies(line, &object.meta().namespace, 1)),
-            );
+            let problem = localize!(lang, ProblemText::ApplyRefused);
+            let subject = (trial.start, self.name.clone());
+            outcome.record_failure(trial, subject, problem, truncate_lines(line));
+            let namespace = self.namespace_of_refused(line).into_iter();
+            planner.push(namespace.flat_map(|namespace| quota_remedies(line, namespace, 1)));
         }
         let is_reported = |workload: &&SurveyedWorkload| {
             model.get(workload.owner.0, &workload.owner.1).is_some()
@@ -295,18 +283,10 @@ impl FitExperiment {
                 true => localize!(lang, ProblemText::PlacedOf, placed = placed, wanted = desired),
                 false => localize!(lang, ProblemText::RolloutStops),
             };
-            outcome.rows.push(workload_row(
-                trial,
-                workload,
-                WorkloadImpact::Degraded,
-                format!("{text}: {}", shortage.text),
-            ));
-            outcome.record_failure(
-                trial,
-                (shortage.since.unwrap_or(trial.start), workload.name()),
-                text,
-                shortage.text.clone(),
-            );
+            let detail = format!("{text}: {}", shortage.text);
+            outcome.rows.push(workload_row(trial, workload, WorkloadImpact::Degraded, detail));
+            let subject = (shortage.since.unwrap_or(trial.start), workload.name());
+            outcome.record_failure(trial, subject, text, shortage.text.clone());
             planner.add_shortage(
                 trial,
                 (&workload.owner, &shortage),
@@ -326,6 +306,17 @@ impl FitExperiment {
         outcome.rows.extend(preemption_rows(trial, lang));
         outcome.rows.sort_by_key(|row| row.state);
         outcome.remedies = planner.into_changes(trial);
+    }
+
+    /// The namespace of the object that an error line names.
+    fn namespace_of_refused(&self, line: &str) -> Option<&Str> {
+        let named = self.objects.iter().find(|object| {
+            let suffix = if object.kind() == Kind::CronJob { "-manual" } else { "" };
+            ["", suffix]
+                .iter()
+                .any(|ending| line.contains(&format!("\"{}{ending}\"", object.meta().name)))
+        });
+        named.map(|object| &object.meta().namespace)
     }
 }
 

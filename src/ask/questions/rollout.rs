@@ -219,39 +219,47 @@ impl RolloutExperiment {
         if let Some(at) =
             observed.first_loss.filter(|_| outcome.is_violated(&CheckSubject::Requests))
         {
-            let containers = workload
-                .pods
-                .first()
-                .map(|pod: &std::sync::Arc<Pod>| &*pod.spec.containers)
-                .unwrap_or_default();
-            let hookless = containers.iter().filter(|container| container.pre_stop().is_none());
-            let hookless: Vec<_> = hookless.map(|container| container.name.clone()).collect();
-            let is_probed = containers.iter().any(|container| container.readiness_probe.is_some());
-            let mut causes = Vec::new();
-            causes.extend((!hookless.is_empty()).then_some(ProblemText::NoPreStop));
-            causes.extend((!is_probed).then_some(ProblemText::NoProbe));
-            causes.extend(causes.is_empty().then_some(ProblemText::HookTooShort));
-            let cause =
-                causes.into_iter().map(|text| localize!(lang, text)).collect::<Vec<_>>().join("; ");
-            let service = self
-                .service
-                .as_ref()
-                .map(|(name, _)| format!("service/{name}"))
-                .unwrap_or_default();
-            outcome.record_failure(
-                trial,
-                (at, service),
-                localize!(lang, ProblemText::LosesRequests),
-                cause,
-            );
-            let containers = if hookless.is_empty() {
-                containers.iter().map(|container| container.name.clone()).collect()
-            } else {
-                hookless
-            };
-            planner.push([RemedyChange::PreStop { owner: self.owner.clone(), containers }]);
+            planner.push([self.explain_lost_requests(trial, (workload, at), outcome, lang)]);
         }
         outcome.remedies = planner.into_changes(trial);
+    }
+
+    /// Records why requests were lost, and returns the remedy.
+    fn explain_lost_requests(
+        &self,
+        trial: &AskTrial,
+        (workload, at): (&SurveyedWorkload, SimTime),
+        outcome: &mut ExperimentOutcome,
+        lang: Lang,
+    ) -> RemedyChange {
+        let containers = workload
+            .pods
+            .first()
+            .map(|pod: &std::sync::Arc<Pod>| &*pod.spec.containers)
+            .unwrap_or_default();
+        let hookless = containers.iter().filter(|container| container.pre_stop().is_none());
+        let hookless: Vec<_> = hookless.map(|container| container.name.clone()).collect();
+        let is_probed = containers.iter().any(|container| container.readiness_probe.is_some());
+        let mut causes = Vec::new();
+        causes.extend((!hookless.is_empty()).then_some(ProblemText::NoPreStop));
+        causes.extend((!is_probed).then_some(ProblemText::NoProbe));
+        causes.extend(causes.is_empty().then_some(ProblemText::HookTooShort));
+        let cause =
+            causes.into_iter().map(|text| localize!(lang, text)).collect::<Vec<_>>().join("; ");
+        let service =
+            self.service.as_ref().map(|(name, _)| format!("service/{name}")).unwrap_or_default();
+        outcome.record_failure(
+            trial,
+            (at, service),
+            localize!(lang, ProblemText::LosesRequests),
+            cause,
+        );
+        let containers = if hookless.is_empty() {
+            containers.iter().map(|container| container.name.clone()).collect()
+        } else {
+            hookless
+        };
+        RemedyChange::PreStop { owner: self.owner.clone(), containers }
     }
 }
 

@@ -166,24 +166,15 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
     if !args.kubectl_args.is_empty() {
         return incident_shell::run_command(&exercise, &args.kubectl_args, None, screen);
     }
+    let attempt = GradingOptions { is_attempt: true, line_mode: false };
     if args.serve {
         incident_shell::serve(&exercise, screen)?;
-        return grade_and_save(
-            &exercise,
-            &mut progress,
-            GradingOptions { is_attempt: true, line_mode: false },
-            screen,
-        );
+        return grade_and_save(&exercise, &mut progress, attempt, screen);
     }
     if let Some(part) = &exercise.program {
         print_task(&exercise, screen);
         learner_program_runner::run_with_messages(&exercise, part, screen)?;
-        return grade_and_save(
-            &exercise,
-            &mut progress,
-            GradingOptions { is_attempt: true, line_mode: false },
-            screen,
-        );
+        return grade_and_save(&exercise, &mut progress, attempt, screen);
     }
     if !args.once && !args.line_mode && !screen.options.plain && is_terminal() {
         return Ok(event_loop::learn(&exercise.id, warning, &args.dashboard, screen));
@@ -196,12 +187,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
     }
     learner_workspace::create_files(&exercise).map_err(|error| error.report(screen))?;
     print_task(&exercise, screen);
-    grade_and_save(
-        &exercise,
-        &mut progress,
-        GradingOptions { is_attempt: true, line_mode: false },
-        screen,
-    )
+    grade_and_save(&exercise, &mut progress, attempt, screen)
 }
 
 /// Whether both stdin and stdout are terminals.

@@ -142,7 +142,8 @@ impl ShardDirectory {
 
     /// Reads the job of a folder.
     ///
-    /// Errors: the job is missing, differs from `expected`, or is from another build.
+    /// Errors: the job is missing, differs from `expected`, or is from a build that is neither this
+    /// one nor an earlier release.
     pub(super) fn open<D: Serialize + DeserializeOwned>(
         path: &Path,
         verb: &'static str,

@@ -146,13 +146,11 @@ impl App {
         let lang = self.ui.look.lang;
         let in_exercise = self.exercises.is_open();
         let Some(session) = &mut self.ui.session else {
-            let message = if in_exercise {
-                ExercisePanelText::NoRunNow.text(lang)
-            } else {
-                DashboardText::OpenFirst.text(lang)
+            let message = match in_exercise {
+                true => ExercisePanelText::NoRunNow.text(lang),
+                false => DashboardText::OpenFirst.text(lang),
             };
-            self.tell(Role::Unknown, message);
-            return;
+            return self.tell(Role::Unknown, message);
         };
         match command {
             Command::Play => self.ui.toggle_playback(),

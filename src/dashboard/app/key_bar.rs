@@ -86,6 +86,10 @@ impl App {
             }
             return keys.into_iter().map(|(key, label)| self.ui.fixed_hint(key, label)).collect();
         }
+        self.focused_panel_key_hints()
+    }
+
+    fn home_key_hints(&self) -> Vec<KeyHint> {
         let home = [
             Command::In,
             Command::Exercises,
@@ -95,18 +99,18 @@ impl App {
             Command::Help,
             Command::Quit,
         ];
+
+        let other = |command| {
+            (command == Command::Language).then_some(GuidedPathText::OtherLanguage.pair())
+        };
+        let rest =
+            home.into_iter().filter_map(|command| self.command_hint(command, other(command)));
+        std::iter::once(self.ui.fixed_hint("↑↓", DashboardText::BarChoose)).chain(rest).collect()
+    }
+
+    fn focused_panel_key_hints(&self) -> Vec<KeyHint> {
         match &self.ui.session {
-            None => {
-                let other = |command| {
-                    (command == Command::Language).then_some(GuidedPathText::OtherLanguage.pair())
-                };
-                let rest = home
-                    .into_iter()
-                    .filter_map(|command| self.command_hint(command, other(command)));
-                std::iter::once(self.ui.fixed_hint("↑↓", DashboardText::BarChoose))
-                    .chain(rest)
-                    .collect()
-            }
+            None => self.home_key_hints(),
             Some(session)
                 if session.focus == Focus::Main
                     && session.outcome_comparison_branch().is_some() =>

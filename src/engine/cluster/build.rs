@@ -199,12 +199,8 @@ fn assign_machines(
         add_machine(name, zone, vec![counts.slot(ActorRole::Etcd(member))], links);
     }
     let metrics_zone = spec.zones().first().cloned().unwrap_or(DEFAULT_ZONE);
-    add_machine(
-        "metrics-host".into(),
-        metrics_zone.clone(),
-        vec![counts.slot(ActorRole::Metrics)],
-        links,
-    );
+    let slots = vec![counts.slot(ActorRole::Metrics)];
+    add_machine("metrics-host".into(), metrics_zone.clone(), slots, links);
     add_machine("balancer".into(), OUTSIDE_ZONE, vec![counts.slot(ActorRole::Balancer)], links);
     add_machine("workstation".into(), OUTSIDE_ZONE, vec![counts.slot(ActorRole::Kubectl)], links);
     if counts.clouds > 0 {
@@ -213,12 +209,8 @@ fn assign_machines(
         add_machine("cloud".into(), OUTSIDE_ZONE, vec![counts.slot(ActorRole::Cloud)], links);
     }
     if counts.authorizers > 0 {
-        add_machine(
-            "authorizer-host".into(),
-            OUTSIDE_ZONE,
-            vec![counts.slot(ActorRole::Authorizer)],
-            links,
-        );
+        let slots = vec![counts.slot(ActorRole::Authorizer)];
+        add_machine("authorizer-host".into(), OUTSIDE_ZONE, slots, links);
     }
     for (client, traffic) in (0u32..).zip(&spec.traffic) {
         let slots = vec![counts.slot(ActorRole::Traffic(client))];

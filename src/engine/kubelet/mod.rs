@@ -279,35 +279,25 @@ impl Kubelet {
     fn handle_runtime_reply(&mut self, cx: &mut Cx<'_>, reply: RuntimeReply) {
         match reply {
             RuntimeReply::Sandbox { pod, sandbox, ip } => {
-                self.with_worker(cx, pod, |worker_cx, cx, worker| {
-                    worker_cx.on_sandbox_started(cx, worker, (sandbox, ip))
-                });
+                self.notify_worker(cx, pod, (sandbox, ip), WorkerContext::on_sandbox_started);
             }
             RuntimeReply::SandboxStopped { pod, .. } => {
-                self.with_worker(cx, pod, |worker_cx, cx, worker| {
-                    worker_cx.on_sandbox_stopped(cx, worker)
-                });
+                self.with_worker(cx, pod, WorkerContext::on_sandbox_stopped);
             }
             RuntimeReply::Image { pod, index, present } => {
-                self.with_worker(cx, pod, |worker_cx, cx, worker| {
-                    worker_cx.on_image_status(cx, worker, (index, present))
-                });
+                self.notify_worker(cx, pod, (index, present), WorkerContext::on_image_status);
             }
             RuntimeReply::Pulled { pod, index, result } => {
                 self.worker_cx.on_pull_finished(cx);
-                self.with_worker(cx, pod, |worker_cx, cx, worker| {
-                    worker_cx.on_image_pulled(cx, worker, (index, result))
-                });
+                self.notify_worker(cx, pod, (index, result), WorkerContext::on_image_pulled);
             }
             RuntimeReply::Created { pod, index, container } => {
-                self.with_worker(cx, pod, |worker_cx, cx, worker| {
-                    worker_cx.on_container_created(cx, worker, (index, container))
-                });
+                let reply = (index, container);
+                self.notify_worker(cx, pod, reply, WorkerContext::on_container_created);
             }
             RuntimeReply::Started { pod, container, error } => {
-                self.with_worker(cx, pod, |worker_cx, cx, worker| {
-                    worker_cx.on_container_started(cx, worker, (container, error))
-                });
+                let reply = (container, error);
+                self.notify_worker(cx, pod, reply, WorkerContext::on_container_started);
             }
             RuntimeReply::Changed { pod, container, state } => {
                 // A list that waits for the API server must not grow stale meanwhile.
@@ -317,9 +307,8 @@ impl Kubelet {
                     .flatten()
                     .flat_map(|sandbox| &mut sandbox.containers);
                 listed.filter(|info| info.id == container).for_each(|info| info.state = state);
-                self.with_worker(cx, pod, |worker_cx, cx, worker| {
-                    worker_cx.on_container_changed(cx, worker, (container, state))
-                });
+                let reply = (container, state);
+                self.notify_worker(cx, pod, reply, WorkerContext::on_container_changed);
             }
             RuntimeReply::LastWords { pod, container, code, words: message } => {
                 self.with_worker(cx, pod, |_, _, worker| {
@@ -327,15 +316,11 @@ impl Kubelet {
                 });
             }
             RuntimeReply::Resized { pod, error } => {
-                self.with_worker(cx, pod, |worker_cx, cx, worker| {
-                    worker_cx.on_resized(cx, worker, error)
-                });
+                self.notify_worker(cx, pod, error, WorkerContext::on_resized);
             }
             RuntimeReply::Probed { pod, container, probe, outcome } => {
                 let result = (container, probe, outcome);
-                self.with_worker(cx, pod, |worker_cx, cx, worker| {
-                    worker_cx.on_probe_result(cx, worker, result)
-                });
+                self.notify_worker(cx, pod, result, WorkerContext::on_probe_result);
             }
             RuntimeReply::ProbeSteady { pod, container, probe, at } => {
                 self.on_probe_steady(cx, (pod, container, probe), at);
@@ -345,9 +330,7 @@ impl Kubelet {
             }
             RuntimeReply::HookEnded { pod, container, hook, outcome } => {
                 let ended = (container, hook, outcome);
-                self.with_worker(cx, pod, |worker_cx, cx, worker| {
-                    worker_cx.on_hook_finished(cx, worker, ended)
-                });
+                self.notify_worker(cx, pod, ended, WorkerContext::on_hook_finished);
             }
             RuntimeReply::List(list) => {
                 self.worker_cx.wake_probes(cx, None);
@@ -364,6 +347,16 @@ impl Kubelet {
             }
             RuntimeReply::Available => {}
         }
+    }
+
+    fn notify_worker<T>(
+        &mut self,
+        cx: &mut Cx<'_>,
+        pod: Uid,
+        reply: T,
+        handler: impl FnOnce(&mut WorkerContext, &mut Cx<'_>, &mut PodWorker, T),
+    ) {
+        self.with_worker(cx, pod, |worker_cx, cx, worker| handler(worker_cx, cx, worker, reply));
     }
 
     fn handle_timer(&mut self, cx: &mut Cx<'_>, timer: KubeletTimer) {

@@ -106,7 +106,7 @@ impl PreemptionDryRun<'_> {
         match self {
             PreemptionDryRun::Node(node, _) => node.remove_pod(other),
             PreemptionDryRun::Cluster(snapshot, _) => {
-                drop(snapshot.remove_pod(other.pod.metadata.uid))
+                snapshot.remove_pod(other.pod.metadata.uid);
             }
         }
     }

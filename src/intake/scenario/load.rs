@@ -340,7 +340,20 @@ impl<'s> ScenarioLoader<'s> {
         default_scenario::drop_expectations_after_end(&mut scenario);
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::note_stored_only(&all, &mut self.diagnostics);
-        let mut caveats = caveats::find_caveats(&catalog, &all);
+        let caveats = Self::scenario_caveats(&scenario, &all, &catalog, is_bare);
+        Some(self.finish_plan(
+            Plan { is_bare, doubts: caveats, ..Plan::new(scenario, &manifests, &later) },
+            catalog,
+        ))
+    }
+
+    fn scenario_caveats(
+        scenario: &Scenario,
+        all: &[&Manifest],
+        catalog: &crate::programs::Catalog,
+        is_bare: bool,
+    ) -> Vec<caveats::Caveat> {
+        let mut caveats = caveats::find_caveats(catalog, all);
         let objects: Vec<_> =
             all.iter().flat_map(|manifest| &manifest.objects).map(|entry| &entry.object).collect();
         caveats.extend(caveats::missing_ingress_controller::unsimulated_route_caveats(
@@ -360,10 +373,7 @@ impl<'s> ScenarioLoader<'s> {
         caveats.retain(|caveat| {
             caveat.applies_to_traffic(&scenario.traffic) && caveat.turn != CaveatKind::Answers
         });
-        Some(self.finish_plan(
-            Plan { is_bare, doubts: caveats, ..Plan::new(scenario, &manifests, &later) },
-            catalog,
-        ))
+        caveats
     }
 
     /// Loads the manifests of one `apply` entry.

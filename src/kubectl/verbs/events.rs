@@ -44,10 +44,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     };
     let path = resource_discovery::path("v1", "events", args.scope(), "");
     if args.is_on("watch") {
-        let request = Request::new(
-            "GET",
-            with_query(&path, &[("fieldSelector", &fields), ("watch", "true")]),
-        );
+        let url = with_query(&path, &[("fieldSelector", &fields), ("watch", "true")]);
+        let request = Request::new("GET", url);
         let state = (header, TabWriter::for_table(), "");
         let watch =
             cx.stream_lines(&request, None, state, |cx, (header, tabs, separator), bytes| {
@@ -92,11 +90,11 @@ fn run(cx: &mut Context<'_>) -> Result {
                 &events.iter().fold(header, |text, event| text + &format_event_row(cx, event)),
             ))?;
         }
-        _ => printer.print(
-            cx,
-            &json!({"apiVersion": "v1", "kind": "EventList", "metadata": {}, "items": events}),
-            "",
-        )?,
+        _ => {
+            let list =
+                json!({"apiVersion": "v1", "kind": "EventList", "metadata": {}, "items": events});
+            printer.print(cx, &list, "")?;
+        }
     }
     Ok(())
 }

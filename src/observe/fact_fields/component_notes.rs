@@ -53,10 +53,8 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
                 .with("pod", request.pod.as_ref().map(ToString::to_string).unwrap_or_default())
                 .with("node", entry_node_name(request, directory))
                 .with("reason", request.lost.map_or("", loss_reason_name));
-            network_rules::with_blocking_policy(
-                network_rules::with_routing_rule(fields, request.led.as_deref()),
-                request.barred.as_deref(),
-            )
+            let fields = network_rules::with_routing_rule(fields, request.led.as_deref());
+            network_rules::with_blocking_policy(fields, request.barred.as_deref())
         }
         Note::Kubectl { command, outcome } => describe_command(command, outcome.as_ref()),
         Note::Hand(action) => FactFields::new(manual_action_name(action.what))

@@ -367,6 +367,7 @@ fn select_behavior(
         };
     let PossibleExit { after, termination, depends_on } =
         better.cloned().unwrap_or_else(|| last.clone());
+    let term = sigterm_response(&shell, &termination, is_pid1);
     let hangs_on = if restarts {
         None
     } else if shell.uncertain_code
@@ -380,14 +381,6 @@ fn select_behavior(
             all.filter(|other| is_expected(&other.termination) != is_expected(&termination));
         bad.find_map(|other| other.depends_on.clone().or_else(|| depends_on.clone()))
     };
-    let term = match (&termination, shell.trap) {
-        (Termination::Unknown, None) => SigtermResponse::Unknown,
-        (_, Some(Trap::Exits(code))) if shell.longest < Span::MAX => {
-            SigtermResponse::Ends(shell.longest, code)
-        }
-        (_, None) if !is_pid1 => SigtermResponse::Ends(Span::ZERO, TERMINATED),
-        _ => SigtermResponse::Nothing,
-    };
     let end = match termination {
         Termination::Exits(code) => ProcessEnd::Exits(after, code),
         Termination::Never => ProcessEnd::Never,
@@ -395,17 +388,7 @@ fn select_behavior(
     };
     let ports: Option<Vec<i32>> = shell.ports.iter().copied().collect();
     let ports = ports.filter(|ports| !ports.is_empty());
-    let Interpreter {
-        starts,
-        listens_after,
-        load,
-        first_failed_lookup,
-        missing_service,
-        files,
-        termination_message,
-        output,
-        ..
-    } = shell;
+    let Interpreter { starts, load, files, termination_message, output, .. } = shell;
     let log = output.filter(|_| {
         termination == last.termination && !matches!(termination, Termination::Exits(0))
     });
@@ -419,13 +402,28 @@ fn select_behavior(
         is_sure,
         hangs_on,
         term,
-        serves: listens_after,
+        serves: shell.listens_after,
         load,
-        in_vain: first_failed_lookup,
-        asks: missing_service,
+        in_vain: shell.first_failed_lookup,
+        asks: shell.missing_service,
         heard: Vec::new(),
         files,
         last_words: last_words.filter(|_| is_sure && !shell.uncertain_code),
+    }
+}
+
+fn sigterm_response(
+    shell: &Interpreter<'_>,
+    termination: &Termination,
+    is_pid1: bool,
+) -> SigtermResponse {
+    match (termination, shell.trap) {
+        (Termination::Unknown, None) => SigtermResponse::Unknown,
+        (_, Some(Trap::Exits(code))) if shell.longest < Span::MAX => {
+            SigtermResponse::Ends(shell.longest, code)
+        }
+        (_, None) if !is_pid1 => SigtermResponse::Ends(Span::ZERO, TERMINATED),
+        _ => SigtermResponse::Nothing,
     }
 }
 

@@ -234,24 +234,20 @@ fn describe_requests(spec: &Requests, lang: Lang) -> String {
 }
 
 fn describe_predicate(predicate: &Predicate, lang: Lang) -> String {
+    let for_object = |text: ExpectationText, object: &dyn ToString| {
+        text.fill(lang, &[("object", object.to_string())])
+    };
     match predicate {
         Predicate::Ready(spec) => {
             describe_replicas(spec, (ExpectationText::Ready, ExpectationText::ReadyCount), lang)
         }
-        Predicate::Available(spec) => describe_replicas(
-            spec,
-            (ExpectationText::Available, ExpectationText::AvailableCount),
-            lang,
-        ),
-        Predicate::RolledOut(spec) => {
-            ExpectationText::RolledOut.fill(lang, &[("object", spec.of.value.to_string())])
+        Predicate::Available(spec) => {
+            let texts = (ExpectationText::Available, ExpectationText::AvailableCount);
+            describe_replicas(spec, texts, lang)
         }
-        Predicate::Exists(spec) => {
-            ExpectationText::Exists.fill(lang, &[("object", spec.of.value.to_string())])
-        }
-        Predicate::Encrypted(spec) => {
-            ExpectationText::Encrypted.fill(lang, &[("object", spec.of.value.to_string())])
-        }
+        Predicate::RolledOut(spec) => for_object(ExpectationText::RolledOut, &spec.of.value),
+        Predicate::Exists(spec) => for_object(ExpectationText::Exists, &spec.of.value),
+        Predicate::Encrypted(spec) => for_object(ExpectationText::Encrypted, &spec.of.value),
         Predicate::Pods(spec) => describe_pods(spec, lang),
         Predicate::Condition(spec) => describe_condition(spec, lang),
         Predicate::Endpoints(spec) => {
@@ -276,11 +272,8 @@ fn describe_predicate(predicate: &Predicate, lang: Lang) -> String {
         }
         Predicate::Event(filter) => describe_event(filter, lang),
         Predicate::Field(spec) => {
-            let args = [
-                ("object", spec.of.value.to_string()),
-                ("path", spec.path.to_string()),
-                ("is", spec.is.0.clone()),
-            ];
+            let (object, path) = (spec.of.value.to_string(), spec.path.to_string());
+            let args = [("object", object), ("path", path), ("is", spec.is.0.clone())];
             ExpectationText::Field.fill(lang, &args)
         }
         Predicate::Data(spec) => {

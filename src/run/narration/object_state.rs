@@ -18,33 +18,26 @@ pub fn name(kind: Kind, key: &ObjectKey) -> String {
 /// Describes an object's state as (label, value) rows.
 #[expect(clippy::wildcard_enum_match_arm, reason = "a kind without a description has none")]
 pub fn rows(object: &Object, model: &CommittedState, lang: Lang) -> Vec<(&'static str, String)> {
-    let label = |key: ExplainText| key.text(lang);
     let mut rows = Vec::new();
     match object {
         Object::Pod(pod) => {
-            rows.push((label(ExplainText::Phase), format_phase(pod)));
-            rows.push((label(ExplainText::Node), or_none(&pod.spec.node_name, lang)));
-            rows.push((
-                label(ExplainText::Conditions),
-                format_conditions(&pod.status.conditions.0),
-            ));
+            rows.push((ExplainText::Phase, format_phase(pod)));
+            rows.push((ExplainText::Node, or_none(&pod.spec.node_name, lang)));
+            rows.push((ExplainText::Conditions, format_conditions(&pod.status.conditions.0)));
             let all =
                 describe_containers(pod, lang).chain(pull_error(pod, model).map(str::to_owned));
-            rows.extend(all.map(|text| (label(ExplainText::Containers), text)));
+            rows.extend(all.map(|text| (ExplainText::Containers, text)));
         }
         Object::Node(node) => {
-            rows.push((
-                label(ExplainText::Conditions),
-                format_conditions(&node.status.conditions.0),
-            ));
-            rows.push((label(ExplainText::Taints), format_taints(node, lang)));
+            rows.push((ExplainText::Conditions, format_conditions(&node.status.conditions.0)));
+            rows.push((ExplainText::Taints, format_taints(node, lang)));
         }
         Object::Deployment(deployment) => {
             let (desired, status) = (deployment.spec.replicas, &deployment.status);
             let numbers =
                 [desired, status.replicas, status.ready_replicas, status.available_replicas];
-            rows.push((label(ExplainText::Replicas), format_replicas(numbers, lang)));
-            rows.push((label(ExplainText::Conditions), format_conditions(&status.conditions.0)));
+            rows.push((ExplainText::Replicas, format_replicas(numbers, lang)));
+            rows.push((ExplainText::Conditions, format_conditions(&status.conditions.0)));
         }
         Object::ReplicaSet(set) => {
             let status = &set.status;
@@ -54,14 +47,11 @@ pub fn rows(object: &Object, model: &CommittedState, lang: Lang) -> Vec<(&'stati
                 status.ready_replicas,
                 status.available_replicas,
             ];
-            rows.push((label(ExplainText::Replicas), format_replicas(numbers, lang)));
+            rows.push((ExplainText::Replicas, format_replicas(numbers, lang)));
         }
         Object::EndpointSlice(slice) => {
             let ready = slice.endpoints.iter().filter(|endpoint| endpoint.conditions.ready).count();
-            rows.push((
-                label(ExplainText::Endpoints),
-                format!("{ready}/{}", slice.endpoints.len()),
-            ));
+            rows.push((ExplainText::Endpoints, format!("{ready}/{}", slice.endpoints.len())));
         }
         Object::PodDisruptionBudget(budget) => {
             let status = &budget.status;
@@ -70,34 +60,30 @@ pub fn rows(object: &Object, model: &CommittedState, lang: Lang) -> Vec<(&'stati
                 ("desired", status.desired_healthy.to_string()),
                 ("allowed", status.disruptions_allowed.to_string()),
             ];
-            rows.push((label(ExplainText::Budget), ExplainText::BudgetText.fill(lang, &args)));
-            rows.push((label(ExplainText::Conditions), format_conditions(&status.conditions.0)));
+            rows.push((ExplainText::Budget, ExplainText::BudgetText.fill(lang, &args)));
+            rows.push((ExplainText::Conditions, format_conditions(&status.conditions.0)));
         }
-        Object::ResourceQuota(quota) => {
-            rows.push((label(ExplainText::Used), format_quota_usage(quota)))
-        }
+        Object::ResourceQuota(quota) => rows.push((ExplainText::Used, format_quota_usage(quota))),
         _ => {
             if let Some(progress) = object.progress() {
                 let numbers = [progress.wanted, progress.have, progress.ready, progress.available];
-                rows.push((label(ExplainText::Replicas), format_replicas(numbers, lang)));
+                rows.push((ExplainText::Replicas, format_replicas(numbers, lang)));
             }
             // None of the displayed columns depends on the time.
             let columns = status_columns(object, Time(SimTime::ZERO));
             if !columns.is_empty() {
-                rows.push((label(ExplainText::Columns), columns.join(", ")));
+                rows.push((ExplainText::Columns, columns.join(", ")));
                 let all = object.conditions().filter(|all| !all.is_empty());
-                rows.extend(
-                    all.map(|all| (label(ExplainText::Conditions), format_conditions(&all.0))),
-                );
+                rows.extend(all.map(|all| (ExplainText::Conditions, format_conditions(&all.0))));
             }
         }
     }
     let links = super::storage_wait_reason::describe_storage(object, model, lang);
-    rows.extend(links.into_iter().map(|text| (label(ExplainText::Storage), text)));
+    rows.extend(links.into_iter().map(|text| (ExplainText::Storage, text)));
     if object.meta().is_terminating() {
-        rows.push((label(ExplainText::DeletionMark), "deletionTimestamp".to_owned()));
+        rows.push((ExplainText::DeletionMark, "deletionTimestamp".to_owned()));
     }
-    rows
+    rows.into_iter().map(|(label, value)| (label.text(lang), value)).collect()
 }
 
 fn or_none(text: &str, lang: Lang) -> String {

@@ -77,27 +77,27 @@ impl<'a> ResourceMetricSource<'a> {
                 )
             });
             let proposal = proposal.map_err(|message| {
-                self.to_error(format!("failed to get {resource} usage: {message}"))
+                self.metric_error(format!("failed to get {resource} usage: {message}"))
             })?;
-            return Ok(self.to_proposal(proposal, format!("{resource} resource")));
+            return Ok(self.metric_proposal(proposal, format!("{resource} resource")));
         }
         let Some(percent) = target.average_utilization else {
             let message = "invalid resource metric source: neither an average utilization target nor \
                        an average value (usage) target was set";
-            return Err(self.to_error(message.to_owned()));
+            return Err(self.metric_error(message.to_owned()));
         };
         let proposal = self.pod_metrics(workload).and_then(|metrics| {
             replica_calculator::utilization_replicas(cx, (resource, container), percent, metrics)
         });
         let proposal = proposal.map_err(|message| {
-            self.to_error(format!("failed to get {resource} utilization: {message}"))
+            self.metric_error(format!("failed to get {resource} utilization: {message}"))
         })?;
         let kind = if container.is_some() { "container resource" } else { "resource" };
         let name = format!("{resource} {kind} utilization (percentage of request)");
-        Ok(self.to_proposal(proposal, name))
+        Ok(self.metric_proposal(proposal, name))
     }
 
-    fn to_proposal(&self, proposal: ReplicaProposal, name: String) -> MetricProposal {
+    fn metric_proposal(&self, proposal: ReplicaProposal, name: String) -> MetricProposal {
         let format = if *self.resource == MEMORY { Format::BinarySI } else { Format::DecimalSI };
         let average = Quantity { format, ..Quantity::from_milli(proposal.raw) };
         let mut source = json!({"name": self.resource, "current": {"averageValue": average}});
@@ -113,7 +113,7 @@ impl<'a> ResourceMetricSource<'a> {
         MetricProposal { replicas: proposal.replicas, name: name.into(), status }
     }
 
-    fn to_error(&self, message: String) -> MetricError {
+    fn metric_error(&self, message: String) -> MetricError {
         let (reason, name) = match self.container {
             Some(name) => ("FailedGetContainerResourceMetric", format!("{name} container")),
             None => ("FailedGetResourceMetric", format!("{} resource", self.resource)),

@@ -35,6 +35,7 @@ pub(super) fn command_caveats(
 ) -> Vec<Caveat> {
     let pods = sample_pods(object, spec);
     let mut caveats = Vec::new();
+    let (catalog, is_job) = (objects.catalog, is_job_or_cron_job(object));
     for (meta, spec) in &pods {
         let find = |kind: Kind, name: &Str| objects.find_by_name(kind, (&meta.namespace, name));
         for (container, position) in spec.init_containers.iter().chain(&*spec.containers).zip(0..) {
@@ -51,13 +52,9 @@ pub(super) fn command_caveats(
             let cx = MountContext { object, spec, objects, bound: &VolumeBindings::new() };
             if let Some(file) = find_missing_file(cx, inlined) {
                 let is_init = usize::from(position) < spec.init_containers.len();
-                let turn = if is_init || is_job_or_cron_job(object) {
-                    CaveatKind::Fails
-                } else {
-                    CaveatKind::Ends
-                };
+                let kind = if is_init || is_job { CaveatKind::Fails } else { CaveatKind::Ends };
                 let field = format!("spec.containers[{}].args ({file})", container.name);
-                caveats.push(Caveat::new(object, &field, turn));
+                caveats.push(Caveat::new(object, &field, kind));
             }
             if let Some((file, read)) = script {
                 let effective = spec.with_container(usize::from(position), read);
@@ -66,12 +63,8 @@ pub(super) fn command_caveats(
                     is_resolvable(need, &meta.namespace, objects).then_some(true)
                 };
                 for meta in with_ordinals(object, meta) {
-                    let behavior = shell::predict_behavior(
-                        objects.catalog,
-                        (&effective, index),
-                        &meta,
-                        &lookup,
-                    );
+                    let behavior =
+                        shell::predict_behavior(catalog, (&effective, index), &meta, &lookup);
                     caveats.extend(behavior.and_then(|behavior| {
                         script_exit_caveat(object, (container, &file), spec, &behavior)
                     }));
@@ -80,9 +73,7 @@ pub(super) fn command_caveats(
             }
             // Assume that every awaited Service is available.
             let behavior =
-                shell::predict_behavior(objects.catalog, (&effective, index), meta, &|_| {
-                    Some(true)
-                });
+                shell::predict_behavior(catalog, (&effective, index), meta, &|_| Some(true));
             let ports =
                 behavior.as_ref().and_then(|behavior| behavior.ports.clone()).unwrap_or_default();
             if let Some(port) =
@@ -91,10 +82,7 @@ pub(super) fn command_caveats(
                 let field = format!("spec.hostNetwork ({port})");
                 caveats.push(Caveat::new(object, &field, CaveatKind::Ends));
             }
-            if behavior.is_none()
-                && is_job_or_cron_job(object)
-                && shell::is_server(objects.catalog, container)
-            {
+            if behavior.is_none() && is_job && shell::is_server(catalog, container) {
                 let field = format!("spec.containers[{}].image (∞)", container.name);
                 caveats.push(Caveat::new(object, &field, CaveatKind::Fails));
             }
@@ -104,7 +92,7 @@ pub(super) fn command_caveats(
             if !services.is_empty() && !uses_cluster_dns(spec) {
                 caveats.push(Caveat::new(object, "spec.dnsPolicy", CaveatKind::Unready));
             }
-            if is_job_or_cron_job(object) {
+            if is_job {
                 // Elsewhere the run shows that it waits in vain.
                 let names = services.iter().filter(|name| !service_exists(name, objects));
                 let field = |name| format!("spec.containers[{}].command ({name})", container.name);
