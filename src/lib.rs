@@ -16,14 +16,14 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use prova::lab::{Options, Run};
-//! use prova::scenario::source::Texts;
+//! use prova::lab::{RunOptions, Run};
+//! use prova::scenario::source::InMemorySources;
 //! use prova::scenario::{Overrides, load};
 //!
 //! let text = r#"(title: "etcd", until: "10s", expect: [eventually(that: leader(etcd))])"#;
-//! let loaded = load(&["s.ron"], &Overrides::default(), &Texts::new().with("s.ron", text));
+//! let loaded = load(&["s.ron"], &Overrides::default(), &InMemorySources::new().with("s.ron", text));
 //! let plan = Arc::new(loaded.value.expect("a valid scenario"));
-//! assert!(Run::new(plan, Options::default()).expect("a checked plan").finish().passed());
+//! assert!(Run::new(plan, RunOptions::default()).expect("a checked plan").finish().passed());
 //! ```
 //!
 //! `book/manual/library.md` has an example for each entry point, and `book/manual/architecture.md`
