@@ -15,7 +15,7 @@ pub(crate) mod texts {
     pub use crate::texts::minor_commands as commands;
     pub use crate::texts::output_files as output;
     pub use crate::texts::settings_command as settings;
-    pub use crate::{LocalizedText as Pair, placeholders as holes};
+    pub use crate::texts::{LocalizedText as Pair, placeholders as holes};
 }
 
 pub(crate) mod texts_dashboard_views {
@@ -28,108 +28,108 @@ pub(crate) mod texts_dashboard_views {
 }
 
 pub(crate) mod book_command {
-    pub use crate::book_command::BookMessage as BookTalk;
+    pub use crate::texts::book_command::BookMessage as BookTalk;
 }
 
 pub(crate) mod cli {
-    pub use crate::cli::{
+    pub use crate::texts::cli::{
         AuditLogText as Trail, CliMessage as Talk, EtcdKeysText as Keys, HelpText as Help,
         IoErrorText as Refusal,
     };
 }
 
 pub(crate) mod dashboard_exercise_panel {
-    pub use crate::dashboard::exercise_panel::ExercisePanelText as Task;
+    pub use crate::texts::dashboard::exercise_panel::ExercisePanelText as Task;
 }
 
 pub(crate) mod dashboard_general {
-    pub use crate::dashboard::general::DashboardText as Say;
+    pub use crate::texts::dashboard::general::DashboardText as Say;
 }
 
 pub(crate) mod dashboard_screen_reader {
-    pub use crate::dashboard::screen_reader::ScreenReaderText as Speech;
+    pub use crate::texts::dashboard::screen_reader::ScreenReaderText as Speech;
 }
 
 pub(crate) mod dashboard_views_api_requests {
-    pub use crate::dashboard::views::api_requests::RequestViewText as RequestWords;
+    pub use crate::texts::dashboard::views::api_requests::RequestViewText as RequestWords;
 }
 
 pub(crate) mod dashboard_views_cluster_map {
-    pub use crate::dashboard::views::cluster_map::{
+    pub use crate::texts::dashboard::views::cluster_map::{
         ClusterMapText as MapWords, ManualHostsText as HandWords,
     };
 }
 
 pub(crate) mod dashboard_views_cluster_picture {
-    pub use crate::dashboard::views::cluster_picture::{
+    pub use crate::texts::dashboard::views::cluster_picture::{
         LargeStatusLabel as Large, ManualOperationText as ByHand, PictureAltText as Spoken,
         PictureHeadline as Headline, PictureLabel as Label, PictureLogText as Log,
     };
 }
 
 pub(crate) mod dashboard_views_compare {
-    pub use crate::dashboard::views::compare::{
+    pub use crate::texts::dashboard::views::compare::{
         BranchChangeText as Turn, BranchOutcomeText as Fate, CompareViewText as CompareWords,
     };
 }
 
 pub(crate) mod dashboard_views_controllers {
-    pub use crate::dashboard::views::controllers::ControllerViewText as ControllerWords;
+    pub use crate::texts::dashboard::views::controllers::ControllerViewText as ControllerWords;
 }
 
 pub(crate) mod dashboard_views_etcd {
-    pub use crate::dashboard::views::etcd::EtcdViewText as EtcdWords;
+    pub use crate::texts::dashboard::views::etcd::EtcdViewText as EtcdWords;
 }
 
 pub(crate) mod dashboard_views_events {
-    pub use crate::dashboard::views::events::EventLogText as LogWords;
+    pub use crate::texts::dashboard::views::events::EventLogText as LogWords;
 }
 
 pub(crate) mod dashboard_views_fact_fields {
-    pub use crate::dashboard::views::fact_fields::FactFieldLabel as FieldWords;
+    pub use crate::texts::dashboard::views::fact_fields::FactFieldLabel as FieldWords;
 }
 
 pub(crate) mod dashboard_views_flow_diagrams {
-    pub use crate::dashboard::views::flow_diagrams::{
+    pub use crate::texts::dashboard::views::flow_diagrams::{
         AccessControlFlowText as Guards, AddressTableText as Sheet, ControllerFlowText as Loop,
         RequestFlowText as Path, StorageFlowText as Store,
     };
 }
 
 pub(crate) mod dashboard_views_last_step_sentences {
-    pub use crate::dashboard::views::last_step_sentences::{
+    pub use crate::texts::dashboard::views::last_step_sentences::{
         ActorNameText as Who, StepDescriptionText as Step,
     };
 }
 
 pub(crate) mod dashboard_views_messages {
-    pub use crate::dashboard::views::messages::MessageViewText as MessageWords;
+    pub use crate::texts::dashboard::views::messages::MessageViewText as MessageWords;
 }
 
 pub(crate) mod dashboard_views_metrics {
-    pub use crate::dashboard::views::metrics::MetricsViewText as FigureWords;
+    pub use crate::texts::dashboard::views::metrics::MetricsViewText as FigureWords;
 }
 
 pub(crate) mod dashboard_views_net {
-    pub use crate::dashboard::views::net::NetworkViewText as NetWords;
+    pub use crate::texts::dashboard::views::net::NetworkViewText as NetWords;
 }
 
 pub(crate) mod dashboard_views_objects {
-    pub use crate::dashboard::views::objects::ObjectViewText as ObjectWords;
+    pub use crate::texts::dashboard::views::objects::ObjectViewText as ObjectWords;
 }
 
 pub(crate) mod dashboard_views_raft {
-    pub use crate::dashboard::views::raft::RaftViewText as RaftWords;
+    pub use crate::texts::dashboard::views::raft::RaftViewText as RaftWords;
 }
 
 pub(crate) mod dashboard_views_scheduler {
-    pub use crate::dashboard::views::scheduler::SchedulerViewText as SchedulerWords;
+    pub use crate::texts::dashboard::views::scheduler::SchedulerViewText as SchedulerWords;
 }
 
 pub(crate) mod dashboard_views_why {
-    pub use crate::dashboard::views::why::CauseViewText as WhyWords;
+    pub use crate::texts::dashboard::views::why::CauseViewText as WhyWords;
 }
 
 pub(crate) mod learn_line_mode {
-    pub use crate::learn_line_mode::LineModeText as Learn;
+    pub use crate::texts::learn_line_mode::LineModeText as Learn;
 }
