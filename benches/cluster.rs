@@ -1,9 +1,8 @@
 //! Measures the end-to-end cost of an event at 100 and 5,000 nodes, and the cost of a checkpoint.
 //!
-//! The whole control plane works: API server, three etcd members on Raft, scheduler, controller
-//! manager, kubelets, runtimes, proxies. The load is a Deployment that fills part of the cluster.
-//! Absolute times depend on the machine, so the 5,000-node figure is also printed as a ratio
-//! against the 100-node one of the same run.
+//! All components run: the API server, three etcd members on Raft, the scheduler, the controller manager,
+//! kubelets, runtimes and proxies. The load is a Deployment that fills part of the cluster. Absolute times
+//! depend on the machine, so the 5,000-node result is also printed relative to the 100-node result.
 //!
 //! The same Deployment also runs behind a Service, to check that updating every node's proxy adds little
 //! cost. This is printed as a ratio too.

@@ -16,7 +16,7 @@ use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use serde_json::{Value, json};
 
-/// Raised client rates, so that the work ends within the run.
+/// Raises the client rate limits so that the workload finishes within the run.
 const HIGH_RATE_SETTINGS: &str = r#"{
     "kube-controller-manager.kube-api-qps": 1000, "kube-controller-manager.kube-api-burst": 2000,
     "kube-scheduler.kube-api-qps": 1000, "kube-scheduler.kube-api-burst": 2000,
@@ -24,7 +24,6 @@ const HIGH_RATE_SETTINGS: &str = r#"{
     "quota-backend-bytes": 8589934592}"#;
 const HOSTNAME: &str = "kubernetes.io/hostname";
 
-/// One generated scenario.
 #[derive(Default)]
 struct GrowthCase {
     objects: Vec<Value>,
@@ -226,7 +225,7 @@ fn time_scenario(text: &str, stop: SimTime) -> (f64, u64) {
     let mut run = Run::new(plan, RunOptions::default()).expect("a checked plan is built");
     while run.now() < end {
         run.play_until(end.min(run.now() + Span::secs(10)));
-        run.forget_facts();
+        run.prune_facts();
     }
     let report = run.report();
     assert!(report.violations.is_empty(), "{:?}", report.violations);

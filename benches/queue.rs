@@ -28,7 +28,7 @@ impl Payload {
     }
 }
 
-/// An entry of the binary heap: earliest first, first in first out.
+/// A heap entry, ordered by time and then by insertion order.
 struct HeapEntry {
     at: u64,
     seq: u64,
@@ -52,7 +52,7 @@ impl Ord for HeapEntry {
     }
 }
 
-/// A small fast generator, the same for both loops.
+/// A fast random number generator used by both benchmarks.
 struct Lcg(u64);
 
 impl Lcg {

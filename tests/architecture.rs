@@ -1,4 +1,4 @@
-//! The architecture rules, checked on the source text: layers, headers, bans, sizes.
+//! Checks the source code against the architecture rules: layers, headers, banned APIs and file sizes.
 //!
 //! Each module's `mod.rs` names its layer and its imports, and this test checks
 //! them against the code. It reads text, so modules import by `use crate::module::…` (or name
@@ -165,7 +165,7 @@ fn code_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
 }
 
 #[test]
-fn code_behind_a_test_item_is_checked() {
+fn code_after_a_test_item_is_checked() {
     let text = "#[cfg(test)]\nmod tests;\nuse a;\n#[cfg(test)]\nmod t {\n    use b;\n}\nuse c;\n";
     assert_eq!(code_lines(text).collect::<Vec<_>>(), [(3, "use a;"), (8, "use c;")]);
 }
@@ -371,7 +371,7 @@ fn only_exempt_files_disable_lints() {
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
-/// The names in `src/programs/catalog`, sorted, with their texts.
+/// The contents of the files in `src/programs/catalog`, by name.
 fn catalog() -> BTreeMap<String, String> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/programs/catalog");
     let entry = |path: PathBuf| {
@@ -382,7 +382,7 @@ fn catalog() -> BTreeMap<String, String> {
 }
 
 #[test]
-fn the_list_of_built_in_entries_equals_the_folder() {
+fn built_in_catalog_list_matches_the_directory() {
     let list = sources()
         .into_iter()
         .find(|source| source.path == "programs/built_in_catalog_files.rs")
@@ -407,7 +407,7 @@ const ADD_ONS: &[&str] = &[
 const COMMON_WORDS: &[&str] = &["bash", "coredns", "etcd", "kubectl", "node", "pause"];
 
 #[test]
-fn the_engine_and_the_caveats_name_no_third_party_image() {
+fn engine_and_caveats_do_not_hardcode_third_party_images() {
     let entries = catalog();
     let lists =
         entries.values().filter_map(|text| text.split_once("repositories: [")?.1.split_once(']'));

@@ -70,7 +70,7 @@ fn service() -> Service {
     serde_json::from_value(service).expect("a Service")
 }
 
-/// A scheduler without its queue and its requests.
+/// A scheduler without the scheduling queue or API calls.
 struct Bench<'w> {
     workload: &'w SchedulerWorkload,
     profile: Profile,

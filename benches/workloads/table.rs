@@ -1,4 +1,4 @@
-//! The workloads of Kubernetes' own benchmark, with the pods per second below which its CI fails.
+//! The workloads of Kubernetes' scheduler benchmark and their CI throughput thresholds.
 //!
 //! Source: kubernetes/kubernetes:test/integration/scheduler_perf/*/performance-config.yaml.
 
@@ -113,7 +113,7 @@ const fn row(
     SchedulerWorkload { name, nodes, pods: (before, measured), threshold, spec, background }
 }
 
-/// In the order of upstream's folders.
+/// Ordered like upstream's directories.
 #[rustfmt::skip]
 pub(crate) const WORKLOADS: &[SchedulerWorkload] = &[
     row("SchedulingBasic", (5000, 1000, 10_000), 680, basic_spec, BackgroundLoad::Nothing),

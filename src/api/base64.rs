@@ -1,4 +1,4 @@
-//! Base64 with the standard alphabet, as Secrets, `binaryData` and YAML's `!!binary` use it.
+//! Standard base64, as used by Secrets, `binaryData` and YAML's `!!binary`.
 //!
 //! Source: RFC 4648.
 
@@ -22,7 +22,7 @@ pub(crate) fn decode(text: &str) -> Option<Vec<u8>> {
     CODEC.decode(text).ok()
 }
 
-/// Decodes padded text that may have line breaks, as the programs `base64` and `openssl` write it.
+/// Decodes padded text that may have line breaks, such as the output of `base64` or `openssl`.
 pub fn decode_wrapped(text: &str) -> Option<Vec<u8>> {
     decode(&text.replace(['\n', '\r'], ""))
 }
@@ -44,7 +44,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn encoded_text_is_padded_and_decodes_again() {
+    fn encoding_is_padded_and_round_trips() {
         for (plain, encoded) in
             [("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foob", "Zm9vYg==")]
         {

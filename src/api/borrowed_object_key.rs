@@ -1,4 +1,4 @@
-//! Borrowed object keys, for look-ups by a namespace and a name without an owned key.
+//! Borrowed object keys, for lookups by namespace and name.
 
 use crate::kernel::Equivalent;
 

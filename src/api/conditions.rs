@@ -30,10 +30,10 @@ impl From<bool> for ConditionStatus {
     }
 }
 
-/// One condition of any kind of object.
+/// A status condition, shared by all kinds.
 ///
-/// Simplified: the kinds' condition types differ in which timestamps they carry; here one type
-/// carries all of them and leaves out what is unset.
+/// Simplified: upstream has a condition type per kind, with different timestamps. This type has all of them
+/// and omits unset ones.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Condition {
@@ -141,7 +141,7 @@ impl Conditions {
         self.0.iter().find(|condition| condition.kind == kind)
     }
 
-    /// The status of type `kind`.
+    /// Returns the status of the condition of type `kind`.
     #[inline]
     pub fn status(&self, kind: &str) -> Option<ConditionStatus> {
         self.get(kind).map(|condition| condition.status)

@@ -31,7 +31,7 @@ const TCP: Str = arcstr::literal!("TCP");
 const NONE: Str = arcstr::literal!("None");
 /// This field is dropped when session affinity is `None`.
 const AFFINITY_CONFIG: &str = "sessionAffinityConfig";
-/// The label that every namespace carries with its own name.
+/// The label that holds a namespace's name.
 const METADATA_NAME: Str = arcstr::literal!("kubernetes.io/metadata.name");
 /// The default CPU utilization target, in percent, of an autoscaler without metrics.
 /// Source: kubernetes/kubernetes:pkg/apis/autoscaling/v2/defaults.go.
@@ -64,7 +64,7 @@ pub(super) fn default_new_pod(pod: &mut Pod) {
     }
 }
 
-/// An update that leaves a defaulted field out does not change it.
+/// Keeps the stored value of each defaulted field that an update omits.
 ///
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/priority/admission.go `admitPod`, for
 /// `preemptionPolicy`.
@@ -94,7 +94,7 @@ pub(super) fn default_pod_spec(spec: &mut PodSpec) {
     if spec.scheduler_name.is_empty() {
         spec.scheduler_name = super::pod::DEFAULT_SCHEDULER;
     }
-    // Simplified: upstream leaves a template as it is, and changes its pods.
+    // Simplified: upstream applies this only to pods, not to templates.
     // Source: kubernetes/kubernetes:pkg/apis/core/v1/conversion.go `Convert_v1_Pod_To_core_Pod`.
     if spec.termination_grace_period_seconds < 0 {
         spec.termination_grace_period_seconds = 1;

@@ -140,7 +140,7 @@ pub struct MetricSpec {
     pub container_resource: Option<ContainerResourceMetric>,
 }
 
-/// CPU or memory of one container in each pod.
+/// A CPU or memory metric for one container in each pod.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ContainerResourceMetric {
@@ -152,7 +152,7 @@ pub struct ContainerResourceMetric {
     pub target: MetricTarget,
 }
 
-/// CPU or memory of the pods.
+/// A CPU or memory metric for pods.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ResourceMetric {
@@ -190,7 +190,7 @@ pub struct ScalingBehavior {
     pub scale_down: Option<ScalingRules>,
 }
 
-/// Rules for one direction.
+/// The rules for scaling up or down.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ScalingRules {
@@ -201,7 +201,7 @@ pub struct ScalingRules {
     /// `Max` (default), `Min` or `Disabled`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub select_policy: Str,
-    /// The policies; missing means the defaults.
+    /// The scaling policies. If unset, the defaults apply.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub policies: Option<Vec<ScalingPolicy>>,
     /// The relative deviation from the target that does not trigger scaling. Defaults to the controller's

@@ -12,14 +12,14 @@ use super::kind_metadata::{KindMetadata, KindSupport};
 /// API version, kind, plural, and whether objects are namespaced.
 pub(super) type KindNames<'a> = (&'a str, &'a str, &'a str, bool);
 
-/// The number of kinds above which [`can_intern`] refuses new ones.
-const KINDS_MAX: usize = 16_384;
+/// The maximum number of kinds that [`can_intern`] allows.
+const MAX_KINDS: usize = 16_384;
 
 /// The maximum combined length in bytes of API version and kind that [`can_intern`] accepts.
-const LENGTH_MAX: usize = 512;
+const MAX_NAME_LEN: usize = 512;
 
 struct TrieNode {
-    facts: KindMetadata,
+    metadata: KindMetadata,
     children: Children,
 }
 
@@ -33,8 +33,8 @@ pub(super) fn intern(names: KindNames<'_>) -> &'static KindMetadata {
     let (mut children, mut hash) = (&ROOT, hash_of(names));
     loop {
         let entry = children[(hash % 4) as usize].get_or_init(|| allocate(names));
-        if names_of(&entry.facts) == names {
-            return &entry.facts;
+        if names_of(&entry.metadata) == names {
+            return &entry.metadata;
         }
         (children, hash) = (&entry.children, hash.rotate_right(2));
     }
@@ -44,16 +44,16 @@ pub(super) fn intern(names: KindNames<'_>) -> &'static KindMetadata {
 pub(super) fn can_intern(names: KindNames<'_>) -> bool {
     let (mut children, mut hash) = (&ROOT, hash_of(names));
     while let Some(entry) = children[(hash % 4) as usize].get() {
-        if names_of(&entry.facts) == names {
+        if names_of(&entry.metadata) == names {
             return true;
         }
         (children, hash) = (&entry.children, hash.rotate_right(2));
     }
-    names.0.len() + names.1.len() <= LENGTH_MAX && COUNT.load(Ordering::Relaxed) < KINDS_MAX
+    names.0.len() + names.1.len() <= MAX_NAME_LEN && COUNT.load(Ordering::Relaxed) < MAX_KINDS
 }
 
-fn names_of(facts: &KindMetadata) -> KindNames<'static> {
-    (facts.api_version, facts.name, facts.plural, facts.namespaced)
+fn names_of(metadata: &KindMetadata) -> KindNames<'static> {
+    (metadata.api_version, metadata.name, metadata.plural, metadata.namespaced)
 }
 
 fn hash_of(names: KindNames<'_>) -> u64 {
@@ -66,7 +66,7 @@ fn allocate((api_version, name, plural, namespaced): KindNames<'_>) -> &'static 
     let leak = |text: &str| -> &'static str { Box::leak(text.into()) };
     let group = api_version.split_once('/').map_or("", |(group, _)| group);
     COUNT.fetch_add(1, Ordering::Relaxed);
-    let facts = KindMetadata {
+    let metadata = KindMetadata {
         name: leak(name),
         plural: leak(plural),
         short: &[],
@@ -76,7 +76,7 @@ fn allocate((api_version, name, plural, namespaced): KindNames<'_>) -> &'static 
         counts_generations: true,
         effect: KindSupport::Stored,
     };
-    Box::leak(Box::new(TrieNode { facts, children: Children::default() }))
+    Box::leak(Box::new(TrieNode { metadata, children: Children::default() }))
 }
 
 #[cfg(test)]
@@ -89,13 +89,13 @@ mod tests {
         let intern_all =
             || kinds.iter().map(|kind| intern(("example.com/v1", kind, "gears", true)));
         let first: Vec<&KindMetadata> = intern_all().collect();
-        assert!(intern_all().zip(&first).all(|(again, first)| std::ptr::eq(again, *first)));
-        assert!(first.iter().zip(&kinds).all(|(facts, kind)| facts.name == kind));
+        assert!(intern_all().zip(&first).all(|(second, first)| std::ptr::eq(second, *first)));
+        assert!(first.iter().zip(&kinds).all(|(metadata, kind)| metadata.name == kind));
     }
 
     #[test]
     fn overlong_kind_cannot_be_interned() {
         assert!(can_intern(("example.com/v1", "Gear", "gears", true)));
-        assert!(!can_intern(("example.com/v1", &"G".repeat(LENGTH_MAX), "gears", true)));
+        assert!(!can_intern(("example.com/v1", &"G".repeat(MAX_NAME_LEN), "gears", true)));
     }
 }

@@ -19,7 +19,7 @@ pub enum IntOrString {
 }
 
 impl IntOrString {
-    /// The number itself, or the percentage of `total`, rounded up or down.
+    /// Returns the integer, or the percentage applied to `total` and rounded up or down.
     ///
     /// Errors: the text is not a number followed by `%`.
     pub fn scaled(&self, total: i32, round_up: bool) -> Result<i32, String> {

@@ -37,7 +37,7 @@ impl fmt::Display for JsonLocation<'_> {
 
 /// Deserializes a value from JSON, ignoring unknown fields.
 ///
-/// Errors: the JSON does not have the shape of the type.
+/// Errors: the JSON does not match the type.
 pub fn read<'j, T: Deserialize<'j>>(json: &'j Value) -> Result<T, Error> {
     read_reporting_unknown(json, &mut |_| {})
 }

@@ -214,12 +214,12 @@ impl Hash for CustomKind {
 }
 
 impl Kind {
-    /// The name in `kind:`.
+    /// The kind name, such as `Pod`.
     pub const fn name(self) -> &'static str {
         self.facts().name
     }
 
-    /// The name in paths and in etcd keys.
+    /// The plural name used in API paths and etcd keys.
     pub const fn plural(self) -> &'static str {
         self.facts().plural
     }
@@ -242,15 +242,15 @@ impl Kind {
     /// Resolves a kind by API version and name. Returns a custom kind if there is no such built-in one.
     pub fn in_version(api_version: &str, name: &str) -> Kind {
         let group = api_version.split_once('/').map_or("", |(group, _)| group);
-        let known = Kind::ALL
+        let kind = Kind::ALL
             .into_iter()
             .find(|kind| kind.name() == name && (api_version.is_empty() || kind.group() == group));
         // Gateway API kinds have plurals that cannot be guessed.
-        let known = known.or_else(|| {
+        let kind = kind.or_else(|| {
             let is_version = |kind: &Kind| ["", kind.api_version()].contains(&api_version);
             gateway::KINDS.into_iter().find(|kind| kind.name() == name && is_version(kind))
         });
-        known.unwrap_or_else(|| Kind::Custom(CustomKind::named(api_version, name)))
+        kind.unwrap_or_else(|| Kind::Custom(CustomKind::named(api_version, name)))
     }
 }
 

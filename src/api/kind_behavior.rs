@@ -38,7 +38,7 @@ pub trait Describe: Clone + 'static {
     /// The columns of `kubectl get`. If empty, name and age are shown.
     const COLUMNS: &'static [Column<Self>] = &[];
 
-    /// About how many bytes an object takes in etcd.
+    /// The approximate size of an object in etcd, in bytes.
     ///
     /// Simplified: this is an estimate, because objects are not serialized during a run.
     const TYPICAL_SIZE: usize = 500;

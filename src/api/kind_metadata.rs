@@ -1,4 +1,4 @@
-//! Static metadata of a kind, the same for all its objects.
+//! Static metadata of a kind.
 
 /// Whether objects of a kind are simulated or only stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -14,7 +14,7 @@ pub enum KindSupport {
 pub struct KindMetadata {
     /// The value of `kind:`.
     pub name: &'static str,
-    /// The name in paths: `pods`.
+    /// The plural name used in API paths, such as `pods`.
     pub plural: &'static str,
     /// The short names that kubectl accepts, such as `po`.
     pub short: &'static [&'static str],
@@ -24,7 +24,7 @@ pub struct KindMetadata {
     pub namespaced: bool,
     /// The etcd key prefix, including the trailing slash.
     pub etcd: &'static str,
-    /// Whether changes of the spec are counted in `metadata.generation`.
+    /// Whether spec changes increment `metadata.generation`.
     pub counts_generations: bool,
     /// Whether the objects are simulated or only stored.
     pub effect: KindSupport,
@@ -41,7 +41,7 @@ impl KindMetadata {
 
 pub(super) const NAMESPACED: bool = true;
 pub(super) const CLUSTER: bool = false;
-/// `metadata.generation` counts changes of the spec.
+/// Spec changes increment `metadata.generation`.
 pub(super) const COUNTED: bool = true;
 /// `metadata.generation` stays unset.
 pub(super) const UNCOUNTED: bool = false;

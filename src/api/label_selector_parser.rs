@@ -71,7 +71,7 @@ impl fmt::Display for SelectorError {
 }
 
 impl SelectorOp {
-    /// Every operator with its spelling.
+    /// All operators and their API names.
     const ALL: [(SelectorOp, &'static str); 9] = [
         (SelectorOp::In, "in"),
         (SelectorOp::NotIn, "notin"),
@@ -84,13 +84,12 @@ impl SelectorOp {
         (SelectorOp::LessThan, "lt"),
     ];
 
-    /// The operator called `name` in the API (`in`, `notin`, `=`, `==`, `!=`, `exists`, `!`,
-    /// `gt`, `lt`).
+    /// Parses an operator's API name: `in`, `notin`, `=`, `==`, `!=`, `exists`, `!`, `gt` or `lt`.
     pub fn named(name: &str) -> Option<SelectorOp> {
         Self::ALL.iter().find(|(_, spelling)| *spelling == name).map(|(op, _)| *op)
     }
 
-    /// The name in the API.
+    /// Returns the operator's API name.
     pub fn name(self) -> &'static str {
         Self::ALL.iter().find(|(op, _)| *op == self).map_or("", |(_, spelling)| spelling)
     }
@@ -188,7 +187,7 @@ impl fmt::Display for SelectorRequirement {
 }
 
 impl Selector {
-    /// A selector of these requirements, in this order.
+    /// Creates a selector from requirements, preserving their order.
     pub fn of(requirements: Vec<SelectorRequirement>) -> Self {
         Selector { requirements }
     }
@@ -198,7 +197,7 @@ impl Selector {
         &self.requirements
     }
 
-    /// Whether `labels` are selected.
+    /// Whether the selector matches `labels`.
     pub fn matches(&self, labels: &Labels) -> bool {
         self.requirements.iter().all(|requirement| requirement.matches(labels))
     }

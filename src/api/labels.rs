@@ -1,4 +1,4 @@
-//! Label sets and the selectors over them.
+//! Label sets and label selectors.
 //!
 //! Sets are shared, so all pods of a template point to the same one. With 150,000 pods, labels are matched
 //! far more often than they change.
@@ -16,7 +16,7 @@ pub use crate::aliases::labels::*;
 
 /// A set of `key: value` pairs, sorted by key; also used for annotations and node selectors.
 ///
-/// Most objects have no annotations, many no labels: an empty set takes no memory.
+/// An empty set does not allocate, since most objects have no annotations and many have no labels.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(from = "OrderedMap<Str, Str>")]
 pub struct Labels(#[serde(serialize_with = "serialize_as_map")] Option<Arc<Vec<(Str, Str)>>>);
@@ -151,7 +151,7 @@ impl LabelRequirement {
         self.matches_value(labels.get(&self.key).map(Str::as_str))
     }
 
-    /// Whether a label with `value` (or without any) meets this requirement.
+    /// Whether a label value meets this requirement. `None` means that the label is absent.
     pub fn matches_value(&self, value: Option<&str>) -> bool {
         let listed = |value: &str| self.values.iter().any(|entry| entry == value);
         let integers = || {
@@ -171,7 +171,7 @@ impl LabelRequirement {
 
 /// A label selector in manifest form. All labels and expressions must match.
 ///
-/// An empty selector selects everything; a missing one (`Option::None`) nothing.
+/// An empty selector matches everything. A missing selector (`Option::None`) matches nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LabelSelector {
@@ -184,7 +184,7 @@ pub struct LabelSelector {
 }
 
 impl LabelSelector {
-    /// A selector of exact pairs.
+    /// Creates an equality-based selector.
     pub fn of(match_labels: Labels) -> Self {
         LabelSelector { match_labels, match_expressions: Vec::new() }
     }
@@ -194,7 +194,7 @@ impl LabelSelector {
         self.match_labels.is_empty() && self.match_expressions.is_empty()
     }
 
-    /// Whether `labels` are selected.
+    /// Whether the selector matches `labels`.
     pub fn matches(&self, labels: &Labels) -> bool {
         labels.contains_all(&self.match_labels)
             && self.match_expressions.iter().all(|requirement| requirement.matches(labels))

@@ -1,30 +1,30 @@
 //! The Kubernetes API types.
 //!
-//! The types have the shape and the JSON form of Kubernetes' own API (`serde`), cut down to the
-//! fields that Prova simulates. An [`Object`] is one shared pointer to an immutable value:
-//! cloning it copies the pointer, and changing an object means making a new one.
+//! The types mirror the Kubernetes API and its JSON form, limited to the fields that Prova simulates. An
+//! [`Object`] is a shared pointer to an immutable value: cloning copies the pointer, and mutation creates a
+//! new value.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `kind` | [`Kind`]: the list of all kinds |
 //! | `interned_custom_kinds` | interned metadata of custom kinds |
 //! | `kind_metadata` `kind_behavior` `printer_columns` | per-kind names, defaults, validation and table columns |
 //! | `hpa_columns` `unstructured_columns` | the longer `kubectl get` tables |
 //! | `object` | [`Object`], [`Resource`]: any object, and the common interface |
-//! | `cel` | the language of admission policies |
-//! | `json_deserializer` `omitempty_numbers` | reads typed values from JSON · numbers that JSON omits while they are zero |
+//! | `cel` | CEL expressions |
+//! | `json_deserializer` `omitempty_numbers` | JSON deserialization · `omitempty` numeric fields |
 //! | `unsimulated_fields` `unstructured` | fields and objects that are stored but not simulated |
 //! | `custom_resources` | schema validation of custom resources |
 //! | `defaulting` `service_defaults` `validation` | API server defaulting and validation |
-//! | `meta` | names, uids, versions, owners, time |
+//! | `meta` | object metadata |
 //! | `labels` | label sets and selectors in manifests |
 //! | `label_selector_parser` | label selector strings |
 //! | `name_syntax` | syntax checks of names |
-//! | `quantity` | `100m`, `64Mi` |
+//! | `quantity` | resource quantities such as `100m` and `64Mi` |
 //! | `base64` | the encoding of Secrets and binary data |
-//! | `intstr` | "25%" or 3 |
+//! | `intstr` | `IntOrString` |
 //! | `conditions` | status conditions |
-//! | `borrowed_object_key` | look-ups by namespace and name without an owned key |
+//! | `borrowed_object_key` | borrowed keys for lookups |
 //! | `pods` `pod_security` | the Pod and the parts of its spec and status · the Pod Security Standards |
 //! | `nodes` | nodes, their selectors, features and devices |
 //! | `apps` `batch` | Deployments and other workloads · Jobs, CronJobs and schedules |
@@ -33,7 +33,7 @@
 //! | `limits` | quotas, LimitRanges, disruption budgets and priorities |
 //! | `rbac` `service_account` | roles, bindings and authorization · ServiceAccounts |
 //! | `horizontal_pod_autoscaler` `certificate_signing_request` `small_core_kinds` | the other kinds |
-//! | `prometheus_operator` | the Prometheus operator's custom resources that result in pods |
+//! | `prometheus_operator` | the Prometheus operator's workload kinds |
 //! | `well_known_constants` | well-known reasons, conditions, taints and labels |
 //!
 //! Layer: 1

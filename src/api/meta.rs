@@ -60,7 +60,7 @@ pub struct ObjectMeta {
     /// The etcd revision of the last write; 0 in an object that was never stored.
     #[serde(with = "version_text", skip_serializing_if = "is_zero")]
     pub resource_version: u64,
-    /// Counts changes of the desired state.
+    /// Incremented when the desired state changes.
     #[serde(skip_serializing_if = "is_zero_i64")]
     pub generation: i64,
     /// The time when the API server created the object.
@@ -90,7 +90,7 @@ pub struct ObjectMeta {
     pub rest: RawFields,
 }
 
-/// One owner of an object.
+/// A reference to an object's owner.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(from = "OwnerJson", into = "OwnerJson")]
 pub struct OwnerReference {
@@ -100,7 +100,7 @@ pub struct OwnerReference {
     pub name: Str,
     /// The owner's UID.
     pub uid: Uid,
-    /// Whether this owner is the managing controller; at most one is.
+    /// Whether this owner is the managing controller. An object has at most one.
     pub controller: bool,
     /// Whether the owner's foreground deletion waits for this object.
     pub block_owner_deletion: bool,
@@ -138,7 +138,7 @@ impl From<OwnerReference> for OwnerJson {
 }
 
 impl ObjectMeta {
-    /// Metadata with a name in a namespace.
+    /// Creates metadata with the given namespace and name.
     pub fn named(namespace: impl Into<Str>, name: impl Into<Str>) -> Self {
         ObjectMeta { name: name.into(), namespace: namespace.into(), ..Default::default() }
     }

@@ -16,12 +16,12 @@ pub const PORT_NAME_LENGTH_MAX: usize = 15;
 /// The maximum length of a DNS name.
 pub const SUBDOMAIN_LENGTH_MAX: usize = 253;
 
-/// Whether `text` is a DNS-1123 label: lower-case letters, digits and inner dashes, at most 63.
+/// Whether `text` is a DNS-1123 label: at most 63 lowercase letters, digits and inner dashes.
 pub fn is_dns1123_label(text: &str) -> bool {
     text.len() <= LABEL_LENGTH_MAX && has_dns_label_syntax(text)
 }
 
-/// Whether `text` is a DNS-1123 subdomain: labels joined by dots, at most 253 in all.
+/// Whether `text` is a DNS-1123 subdomain: dot-separated labels, at most 253 characters in total.
 pub fn is_dns1123_subdomain(text: &str) -> bool {
     text.len() <= SUBDOMAIN_LENGTH_MAX && has_subdomain_syntax(text)
 }
@@ -31,7 +31,7 @@ pub fn is_dns1035_label(text: &str) -> bool {
     is_dns1123_label(text) && text.starts_with(|c: char| c.is_ascii_lowercase())
 }
 
-/// Whether `text` can be the key of a label: `name` or `prefix/name`.
+/// Whether `text` is a valid label key: `name` or `prefix/name`.
 pub fn is_qualified_name(text: &str) -> bool {
     let name = match text.split_once('/') {
         Some((prefix, name)) if is_dns1123_subdomain(prefix) => name,
@@ -66,8 +66,8 @@ pub fn mask_trailing_dash(prefix: &str) -> Cow<'_, str> {
     }
 }
 
-/// Whether `text` can name a port: at most 15 lower-case letters, digits and inner single dashes, one
-/// letter at least.
+/// Whether `text` is a valid port name: at most 15 lowercase letters, digits and single inner dashes, with at
+/// least one letter.
 pub fn is_port_name(text: &str) -> bool {
     text.len() <= PORT_NAME_LENGTH_MAX
         && is_dns1123_label(text)
@@ -97,12 +97,12 @@ pub fn port_name_errors(text: &str) -> Vec<String> {
     errors.iter().filter(|(failed, _)| *failed).map(|(_, message)| (*message).to_owned()).collect()
 }
 
-/// Whether `text` can name a header of an HTTP request.
+/// Whether `text` is a valid HTTP header name.
 pub fn is_http_header_name(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
 }
 
-/// Whether `text` can be a key of a ConfigMap or Secret, and so the name of a file.
+/// Whether `text` is a valid ConfigMap or Secret key. Keys are used as file names.
 pub fn is_config_key(text: &str) -> bool {
     let valid = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
     !text.is_empty()
@@ -123,7 +123,7 @@ pub fn is_wildcard_subdomain(text: &str) -> bool {
     text.strip_prefix("*.").is_some_and(is_dns1123_subdomain)
 }
 
-/// Whether `number` can be a port.
+/// Whether `number` is a valid port number.
 pub fn is_port_number(number: i64) -> bool {
     (1..=65_535).contains(&number)
 }

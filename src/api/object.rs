@@ -43,18 +43,18 @@ pub trait Resource:
 
 /// Evaluates the first expression for any typed object and the second for an unstructured one.
 macro_rules! dispatch {
-    ($object:expr, $it:ident => $do:expr, $other:ident => $else:expr) => {
-        each_kind!(dispatch_arms, ($object), ($it => $do), ($other => $else))
+    ($object:expr, $inner:ident => $do:expr, $other:ident => $else:expr) => {
+        each_kind!(dispatch_arms, ($object), ($inner => $do), ($other => $else))
     };
 }
 
 macro_rules! dispatch_arms {
     (
-        ($object:expr) ($it:ident => $do:expr) ($other:ident => $else:expr)
+        ($object:expr) ($inner:ident => $do:expr) ($other:ident => $else:expr)
         typed { $($typed:ident,)* } stored $stored:tt
     ) => {
         match $object {
-            $(Object::$typed($it) => $do,)*
+            $(Object::$typed($inner) => $do,)*
             Object::Stored($other) => $else,
         }
     };
@@ -63,23 +63,23 @@ macro_rules! dispatch_arms {
 /// Dispatches on two objects of the same kind. The last expression handles different kinds.
 macro_rules! dispatch_pair {
     (
-        ($one:expr, $two:expr), ($it:ident, $other:ident) => $do:expr,
+        ($one:expr, $two:expr), ($inner:ident, $other:ident) => $do:expr,
         ($kept:ident, $from:ident) => $else:expr, $neither:expr
     ) => {
         each_kind!(
-            dispatch_pair_arms, ($one, $two), (($it, $other) => $do), (($kept, $from) => $else), ($neither)
+            dispatch_pair_arms, ($one, $two), (($inner, $other) => $do), (($kept, $from) => $else), ($neither)
         )
     };
 }
 
 macro_rules! dispatch_pair_arms {
     (
-        ($one:expr, $two:expr) (($it:ident, $other:ident) => $do:expr)
+        ($one:expr, $two:expr) (($inner:ident, $other:ident) => $do:expr)
         (($kept:ident, $from:ident) => $else:expr) ($neither:expr)
         typed { $($typed:ident,)* } stored $stored:tt
     ) => {
         match ($one, $two) {
-            $((Object::$typed($it), Object::$typed($other)) => $do,)*
+            $((Object::$typed($inner), Object::$typed($other)) => $do,)*
             (Object::Stored($kept), Object::Stored($from)) => $else,
             _ => $neither,
         }
@@ -88,9 +88,9 @@ macro_rules! dispatch_pair_arms {
 
 macro_rules! object {
     (typed { $($typed:ident,)* } stored { $($stored:ident $facts:tt,)* }) => {
-        /// Any object. Cloning copies a pointer; the value behind it never changes.
+        /// An immutable API object of any kind. Cloning copies a pointer.
         ///
-        /// The JSON form is Kubernetes' own, with `apiVersion` and `kind`.
+        /// Serializes to Kubernetes JSON, including `apiVersion` and `kind`.
         #[derive(Clone, Debug, PartialEq, Eq, Hash)]
         pub enum Object {
             $(#[doc = concat!("A ", stringify!($typed), ".")] $typed(Arc<crate::api::$typed>),)*
@@ -111,7 +111,7 @@ macro_rules! object {
             /// Parses JSON as the given kind, ignoring its `kind` and `apiVersion`. The callback receives the
             /// path of each field that the type does not model.
             ///
-            /// Errors: the JSON does not have the shape of `kind`.
+            /// Errors: the JSON does not match `kind`.
             pub fn read(
                 kind: Kind,
                 json: Value,
@@ -119,7 +119,7 @@ macro_rules! object {
             ) -> Result<Object, serde_json::Error> {
                 match kind {
                     $(Kind::$typed => read_typed::<crate::api::$typed>(json, note),)*
-                    $(Kind::$stored)|* | Kind::Custom(_) => read_stored(kind, json),
+                    $(Kind::$stored)|* | Kind::Custom(_) => read_unstructured(kind, json),
                 }
             }
         }
@@ -173,7 +173,7 @@ fn read_typed<R: Resource>(
     Ok(Arc::new(object).into_object())
 }
 
-fn read_stored(kind: Kind, mut json: Value) -> Result<Object, serde_json::Error> {
+fn read_unstructured(kind: Kind, mut json: Value) -> Result<Object, serde_json::Error> {
     strip_type_meta(&mut json);
     let empty = Value::Object(Map::new());
     let raw = json.get("metadata").unwrap_or(&empty);
@@ -224,9 +224,9 @@ fn typed_to_json<R: Resource>(object: &R) -> Value {
 }
 
 impl Object {
-    /// Reads the JSON form of a given kind; its `kind` and `apiVersion` are ignored.
+    /// Parses JSON as the given kind, ignoring its `kind` and `apiVersion`.
     ///
-    /// Errors: the JSON does not have the shape of `kind`.
+    /// Errors: the JSON does not match `kind`.
     pub fn from_json(kind: Kind, json: Value) -> Result<Object, serde_json::Error> {
         Object::read(kind, json, &mut |_| {})
     }
@@ -278,7 +278,7 @@ impl Object {
         )
     }
 
-    /// About how many bytes the object takes in etcd; see [`Describe::TYPICAL_SIZE`].
+    /// Returns the approximate size in etcd, in bytes; see [`Describe::TYPICAL_SIZE`].
     pub fn typical_size(&self) -> usize {
         fn size<R: Describe>(_: &R) -> usize {
             R::TYPICAL_SIZE
@@ -403,7 +403,7 @@ impl<'de> Deserialize<'de> for Object {
     }
 }
 
-/// An object stays two words wide, since lists of 150,000 of them are common.
+/// `Object` must fit in two words, since lists of 150,000 objects are common.
 const _: () = assert!(size_of::<Object>() <= 2 * size_of::<u64>());
 
 #[cfg(test)]

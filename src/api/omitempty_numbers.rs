@@ -1,4 +1,4 @@
-//! Numbers that Kubernetes omits from an object's JSON while they are zero.
+//! Numeric `omitempty` fields, which are omitted from JSON when zero.
 //!
 //! Source: the `omitempty` tags in kubernetes/api:{apps,core}/v1/types.go.
 

@@ -1,4 +1,4 @@
-//! The columns in which `kubectl get` lists objects.
+//! The table columns of `kubectl get`.
 //!
 //! Each kind defines its own columns; this module has the shared helpers. The API server builds the tables
 //! and kubectl only prints them, so new kinds need no changes to kubectl.
@@ -20,9 +20,9 @@ pub use crate::aliases::printer_columns::*;
 /// The placeholder for an unset field that has no default.
 pub(super) const UNSET: &str = "<unset>";
 
-/// One column of a kind.
+/// A column of `kubectl get`.
 pub struct Column<T> {
-    /// The heading, as the API server spells it; kubectl shows it in capitals.
+    /// The heading returned by the API server. kubectl prints it in uppercase.
     pub name: &'static str,
     /// Whether only `-o wide` shows it (priority 1).
     pub wide: bool,
@@ -45,7 +45,7 @@ impl<T> Column<T> {
         Column { name, wide: false, cell }
     }
 
-    /// A column of `-o wide`.
+    /// Creates a column shown only with `-o wide`.
     pub(super) const fn wide(name: &'static str, cell: fn(&T, Time) -> String) -> Self {
         Column { name, wide: true, cell }
     }

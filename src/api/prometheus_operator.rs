@@ -1,4 +1,4 @@
-//! The Prometheus operator's custom resources that result in pods.
+//! The Prometheus operator's workload kinds.
 //!
 //! Source: prometheus-operator/prometheus-operator:pkg/apis/monitoring/v1/{prometheus,alertmanager}_types.go.
 

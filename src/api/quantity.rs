@@ -39,10 +39,9 @@ pub struct Quantity {
 /// Amounts by resource name (`cpu`, `memory`, `pods`, …).
 pub type ResourceList = OrderedMap<Str, Quantity>;
 
-/// Billionths in a unit.
-const NANO: i128 = 1_000_000_000;
+const NANOS_PER_UNIT: i128 = 1_000_000_000;
 
-/// Binary quantities saturate here.
+/// The maximum value of a binary quantity.
 const MAX_UNITS: i128 = i64::MAX as i128;
 
 impl Quantity {
@@ -53,7 +52,7 @@ impl Quantity {
 
     /// Creates a quantity from whole units.
     pub fn from_units(units: i64, format: Format) -> Self {
-        Quantity { nano: i128::from(units) * NANO, format }
+        Quantity { nano: i128::from(units) * NANOS_PER_UNIT, format }
     }
 
     /// The value in units, rounded up.
@@ -131,7 +130,7 @@ pub struct QuantityParts<'a> {
     pub integer: &'a str,
     /// Digits after the point.
     pub fraction: &'a str,
-    /// The rest: a unit or an exponent.
+    /// The unit or exponent.
     pub suffix: &'a str,
 }
 
@@ -246,9 +245,12 @@ impl FromStr for Quantity {
         let parts = QuantityParts::split(text)?;
         let (base, power, mut format) = parse_suffix(parts.suffix).ok_or(QuantityError)?;
         let magnitude = magnitude_in_nanos(&parts, base, power);
-        let capped =
-            if format == Format::BinarySI { magnitude.min(MAX_UNITS * NANO) } else { magnitude };
-        if format == Format::BinarySI && capped > 0 && capped < NANO {
+        let capped = if format == Format::BinarySI {
+            magnitude.min(MAX_UNITS * NANOS_PER_UNIT)
+        } else {
+            magnitude
+        };
+        if format == Format::BinarySI && capped > 0 && capped < NANOS_PER_UNIT {
             format = Format::DecimalSI;
         }
         Ok(Quantity { nano: if parts.positive { capped } else { -capped }, format })
@@ -257,16 +259,17 @@ impl FromStr for Quantity {
 
 /// The magnitude in billionths, rounded up, saturating.
 fn magnitude_in_nanos(parts: &QuantityParts<'_>, base: u32, power: i32) -> i128 {
-    // Digits beyond these cannot change a value that is rounded to billionths and saturates.
+    // Further digits cannot affect the result, which is rounded to billionths and saturates.
     const MAX_DIGITS: usize = 36;
     let digits: Vec<u8> = parts.integer.bytes().chain(parts.fraction.bytes()).collect();
     let leading = digits.iter().take_while(|digit| **digit == b'0').count();
     let significant = &digits[leading..];
-    let kept = significant.len().min(MAX_DIGITS);
-    let dropped = significant.len() - kept;
-    let inexact = significant[kept..].iter().any(|digit| *digit != b'0');
-    let mantissa =
-        significant[..kept].iter().fold(0i128, |sum, digit| sum * 10 + i128::from(digit - b'0'));
+    let digit_count = significant.len().min(MAX_DIGITS);
+    let dropped = significant.len() - digit_count;
+    let inexact = significant[digit_count..].iter().any(|digit| *digit != b'0');
+    let mantissa = significant[..digit_count]
+        .iter()
+        .fold(0i128, |sum, digit| sum * 10 + i128::from(digit - b'0'));
     if mantissa == 0 {
         return 0;
     }
@@ -299,9 +302,10 @@ impl fmt::Display for Quantity {
             return f.write_str("0");
         }
         let mut by_exponent = self.format == Format::DecimalExponent;
-        let is_integer = self.nano % NANO == 0;
-        if self.format == Format::BinarySI && is_integer && self.nano.abs() >= 1024 * NANO {
-            let (units, times) = remove_factors(self.nano / NANO, 1024);
+        let is_integer = self.nano % NANOS_PER_UNIT == 0;
+        if self.format == Format::BinarySI && is_integer && self.nano.abs() >= 1024 * NANOS_PER_UNIT
+        {
+            let (units, times) = remove_factors(self.nano / NANOS_PER_UNIT, 1024);
             if let Some(suffix) = BINARY.get(times) {
                 return write!(f, "{units}{suffix}");
             }
@@ -372,7 +376,18 @@ mod tests {
     #[test]
     fn fast_path_rounds_like_scaled_value() {
         let edge = i128::from(u64::MAX);
-        for nano in [0, 1, 999_999, 1_000_000, 1_000_001, NANO, NANO + 1, edge, edge + 1, -1] {
+        for nano in [
+            0,
+            1,
+            999_999,
+            1_000_000,
+            1_000_001,
+            NANOS_PER_UNIT,
+            NANOS_PER_UNIT + 1,
+            edge,
+            edge + 1,
+            -1,
+        ] {
             let amount = Quantity { nano, format: Format::DecimalSI };
             assert_eq!(amount.value(), amount.scaled_value(0), "{nano}");
             assert_eq!(amount.milli_value(), amount.scaled_value(-3), "{nano}");
@@ -400,8 +415,9 @@ mod tests {
 
     #[test]
     fn values_beyond_the_largest_suffix_display_exactly() {
-        let sum =
-            |units: i128| Quantity { nano: units * NANO, format: Format::BinarySI }.to_string();
+        let sum = |units: i128| {
+            Quantity { nano: units * NANOS_PER_UNIT, format: Format::BinarySI }.to_string()
+        };
         assert_eq!(sum(3 << 69), "1536Ei");
         assert_eq!(sum(1 << 70), "1180591620717411303424");
         assert_eq!(sum(-(1 << 70)), "-1180591620717411303424");

@@ -1,4 +1,4 @@
-//! The small kinds: Namespace, Lease, Event, ConfigMap, Secret.
+//! The Namespace, Lease, Event, ConfigMap and Secret types.
 
 use std::sync::Arc;
 
@@ -125,7 +125,7 @@ pub struct Event {
 pub struct EventSource {
     /// `kubelet`, `default-scheduler`, …
     pub component: Str,
-    /// The node, for a kubelet.
+    /// The node name, if a kubelet reported the event.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub host: Str,
 }

@@ -1,4 +1,4 @@
-//! Fields that Prova does not simulate, preserved beside the typed fields.
+//! Preserves the JSON fields that Prova does not simulate.
 //!
 //! The API types model only part of each Kubernetes object. Other fields are stored here when an object is
 //! parsed, and restored when it is serialized. Pods share those of their template.
@@ -78,7 +78,7 @@ impl RawFields {
 /// Deserializes a value and returns the fields that its type does not model. `on_unknown` receives each path,
 /// such as `spec.containers.0.tty`.
 ///
-/// Errors: the JSON does not have the shape of the type.
+/// Errors: the JSON does not match the type.
 pub(super) fn read_with_unknown_fields<T: DeserializeOwned>(
     json: &Value,
     on_unknown: &mut dyn FnMut(&str),

@@ -1,5 +1,4 @@
-//! An unstructured object, stored as written: a custom resource, or a kind that no component acts
-//! on yet.
+//! Unstructured objects, stored as raw JSON: custom resources and built-in kinds without a Rust type.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -44,12 +43,12 @@ impl CrdSummary<'_> {
         (self.group, self.name) == (kind.group(), kind.name())
     }
 
-    /// The kind in the first version.
+    /// Returns the kind for the CRD's first version.
     pub fn kind(&self) -> Kind {
         self.kind_in(self.version)
     }
 
-    /// The kind in each version that is served.
+    /// Returns the kind for each served version.
     pub fn served(&self) -> Vec<Kind> {
         self.served_versions().map(|version| self.kind_in(version)).collect()
     }
@@ -140,8 +139,8 @@ impl Unstructured {
 
 /// Returns the status of a CRD whose names are accepted and whose resources can be created.
 ///
-/// Simplified: upstream's controllers set the conditions some milliseconds later, and refuse names
-/// that another definition has.
+/// Simplified: upstream's controllers set the conditions a few milliseconds later, and reject names that
+/// conflict with another CRD.
 /// Source: kubernetes/apiextensions-apiserver:pkg/controller/{status,establish}.
 fn established_status(definition: &Unstructured) -> Value {
     let condition = |kind: &str, reason: &str, message: &str| serde_json::json!({"type": kind, "status": "True", "reason": reason, "message": message});

@@ -361,14 +361,14 @@ fn format_subjects(obj: &Unstructured, kind: &str) -> String {
 
 /// For example `Approved,Issued`.
 fn format_csr_condition(obj: &Unstructured, _: Time) -> String {
-    let has = |kind: &str| find_condition(obj, kind).is_some();
+    let has_condition = |kind: &str| find_condition(obj, kind).is_some();
     let mut state = match () {
-        () if has("Denied") => "Denied",
-        () if has("Approved") => "Approved",
+        () if has_condition("Denied") => "Denied",
+        () if has_condition("Approved") => "Approved",
         () => "Pending",
     }
     .to_owned();
-    if has("Failed") {
+    if has_condition("Failed") {
         state.push_str(",Failed");
     }
     if !string_at(obj, "/status/certificate").is_empty() {

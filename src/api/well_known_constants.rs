@@ -54,7 +54,7 @@ words! {
     TAINT_PID_PRESSURE = "node.kubernetes.io/pid-pressure";
     /// Taint: the node is shut down and not expected to return.
     TAINT_OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
-    /// Taint: only the control plane runs here.
+    /// Taint: the node is reserved for the control plane.
     TAINT_CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
     /// Label: the node's name.
@@ -63,7 +63,7 @@ words! {
     LABEL_ZONE = "topology.kubernetes.io/zone";
     /// Label: the node's region.
     LABEL_REGION = "topology.kubernetes.io/region";
-    /// Label that ties pods to the ReplicaSet of one template.
+    /// Label: the template hash that links pods to their ReplicaSet.
     LABEL_POD_TEMPLATE_HASH = "pod-template-hash";
     /// Annotation: the revision of a rollout.
     ANNOTATION_REVISION = "deployment.kubernetes.io/revision";

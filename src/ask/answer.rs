@@ -31,7 +31,7 @@ pub(super) trait Experiment: Sync {
     fn assumptions(&self, study: &Study) -> Vec<AnswerAssumption>;
 }
 
-/// An assumption, with the option that changes it.
+/// An assumption and the command-line flag that overrides it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AnswerAssumption {
     pub text: String,
@@ -61,7 +61,7 @@ impl AnswerAssumption {
 /// The result of the search for a remedy.
 #[derive(Clone, Debug)]
 pub enum RemedyResult {
-    /// The answer is not "no".
+    /// The experiment did not fail.
     NotNeeded,
     /// With many answers, remedies are searched only for the worst.
     NotTried,
@@ -87,7 +87,6 @@ pub struct QuestionAnswer {
     /// The outcome of the worst seed.
     pub outcome: ExperimentOutcome,
     pub seeds: u64,
-    /// The seeds that did not pass.
     pub failing_seeds: Vec<u64>,
     /// The minimum and maximum of the outcome's measure across seeds.
     pub range: Option<(u64, u64)>,
@@ -270,7 +269,7 @@ impl RemedySearch<'_> {
         Ok(RemedyResult::NoneFound { trials: self.trials })
     }
 
-    /// The outcome with the seed that failed; if that passes, the worst of all seeds.
+    /// Runs the failing seed with the changes. If it passes, returns the worst outcome of all seeds.
     fn try_changes(&mut self, changes: &[RemedyChange]) -> Result<ExperimentOutcome, AskError> {
         self.trials += 1;
         let RemedySearch { study, experiment, seed, .. } = *self;
@@ -287,7 +286,7 @@ impl RemedySearch<'_> {
         Ok(worst_outcome(others).unwrap_or(first))
     }
 
-    /// Spends the remaining trials on a binary search for the fewest nodes.
+    /// Uses the remaining trials to binary-search for the minimum node count.
     fn minimize_node_count(
         &mut self,
         mut changes: Vec<RemedyChange>,
@@ -301,7 +300,7 @@ impl RemedySearch<'_> {
                 Some(count)
             });
             let Some(count) = counts.take(1).find(|count| **count > too_few + 1) else { break };
-            // The estimate is seldom far off.
+            // The estimate is usually close, so try one node fewer first.
             *count = if self.trials == 1 { *count - 1 } else { (*count + too_few).div_ceil(2) };
             let count = *count;
             let result = self.try_changes(&fewer)?;

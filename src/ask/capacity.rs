@@ -81,7 +81,7 @@ pub(super) fn schedulable_nodes(trial: &AskTrial) -> impl Iterator<Item = &Arc<N
     })
 }
 
-/// Whether the pod's selector, node affinity and tolerations allow a node like this.
+/// Whether the node matches the pod's node selector, node affinity and tolerations.
 pub(super) fn is_eligible_node(node: &Node, spec: &PodSpec) -> bool {
     let blocks =
         |taint: &&Taint| taint.effect != TaintEffect::PreferNoSchedule && !is_transient(taint);

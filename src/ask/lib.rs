@@ -5,16 +5,16 @@
 //!
 //! Invariant: no status is decided here. This module's observations only explain a verdict.
 //!
-//! | file | contents |
+//! | File | Contents |
 //! |---|---|
-//! | `questions` | one file for each question, and the list of them |
+//! | `questions` | the question registry and one module per question |
 //! | `study` | the loaded dump, the options, and the settled run of each seed |
 //! | `survey` | the workloads of a cluster, and which of them are evaluated |
-//! | `script` | the text of a scenario |
+//! | `script` | scenario source generation |
 //! | `trial` `watch` | a run that an experiment drives; its ready pods, and whether it has settled |
 //! | `outcome` `shortage` | the result of one run; why a workload lacks pods |
-//! | `remedy` `capacity` | the changes that may help; the free capacity of nodes |
-//! | `manifest_values` | keeps the values of manifests out of messages |
+//! | `remedy` `capacity` | candidate fixes; free node capacity |
+//! | `manifest_values` | redaction of manifest values in messages |
 //! | `answer` | runs an experiment with all seeds, and searches for a change that makes it pass |
 //!
 //! Layer: 7
@@ -52,8 +52,8 @@ use crate::texts::verdict::VerdictStatusText;
 /// Formats a localized message with its placeholders filled in: `localize!(lang, Key, count = 3)`.
 #[macro_export]
 macro_rules! localize {
-    ($lang:expr, $key:expr $(, $hole:ident = $value:expr)* $(,)?) => {{
-        let args: &[(&str, String)] = &[$((stringify!($hole), $value.to_string())),*];
+    ($lang:expr, $key:expr $(, $placeholder:ident = $value:expr)* $(,)?) => {{
+        let args: &[(&str, String)] = &[$((stringify!($placeholder), $value.to_string())),*];
         ::prova_texts::Key::fill($key, $lang, args)
     }};
 }

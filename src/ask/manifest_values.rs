@@ -1,4 +1,4 @@
-//! Keeps the values of manifests out of the API server's messages, which may quote a whole pod template.
+//! Redacts manifest values from API server messages, which may quote a whole pod template.
 
 use std::cmp::Reverse;
 

@@ -15,7 +15,7 @@ pub const SIGNATURE: &str = "// prova ask\n";
 /// The bookmark at which the dashboard opens.
 pub const FIRST_FAILURE: &str = "first-break";
 
-/// The end of a run that has not settled yet.
+/// The end time of a scenario whose run has not settled yet.
 const DEFAULT_UNTIL: &str = "168h";
 /// The memory that a kubelet reserves on a new node: its default eviction threshold.
 const RESERVED_MEMORY: i64 = 100 << 20;
@@ -41,7 +41,7 @@ pub struct ScenarioScript {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct ScriptSetup {
     pub(super) nodes: Vec<String>,
-    /// The groups of a cluster autoscaler, each with its zone.
+    /// The cluster autoscaler's node groups, with their zones.
     pub(super) autoscaled: Vec<(Option<Str>, String)>,
     pub(super) images: Vec<String>,
     pub(super) traffic: Vec<String>,

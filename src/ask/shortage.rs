@@ -196,7 +196,7 @@ pub(super) fn hard_spread_constraints(spec: &PodSpec) -> Vec<(usize, String)> {
         .collect()
 }
 
-/// Why the controller of a workload could not create a pod, and since when.
+/// The start time and reason of a controller's failure to create pods.
 fn pod_creation_failure(
     trial: &AskTrial,
     (kind, key): &WorkloadId,

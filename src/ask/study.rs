@@ -81,7 +81,7 @@ pub enum AskProgress {
 #[derive(Clone, Debug, Default)]
 pub struct AskInputs {
     pub texts: OrderedMap<String, String>,
-    /// The names of the manifests of `fits`.
+    /// The manifest file names for the `fits` question.
     pub manifests: Vec<String>,
     /// The names of the program catalog files.
     pub catalog: Vec<String>,
@@ -142,7 +142,6 @@ impl Study {
         Ok(study)
     }
 
-    /// The names of the dump's files.
     pub fn dump_names(&self) -> &[String] {
         self.dump.names()
     }
@@ -155,7 +154,6 @@ impl Study {
         self.dump.snapshot()
     }
 
-    /// How many objects of a kind the dump has.
     pub fn count(&self, kind: Kind) -> usize {
         self.snapshot().objects.iter().filter(|object| object.kind() == kind).count()
     }

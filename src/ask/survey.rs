@@ -24,15 +24,14 @@ const MAX_OWNER_DEPTH: usize = 4;
 /// Classifies a workload by what replaces its pods.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum WorkloadClass {
-    /// A controller that keeps a number of replicas.
+    /// Pods whose controller maintains a replica count.
     Replicated,
-    /// A DaemonSet.
     Daemon,
     /// Static pods, which the kubelet manages.
     Static,
     /// A pod without a controller.
     Bare,
-    /// A controller that is not simulated.
+    /// Pods whose controller is not simulated, such as an operator.
     Operated,
     /// Pods that run to completion.
     Batch,

@@ -62,7 +62,6 @@ impl AskTrial {
         &self.observation().model
     }
 
-    /// How long the experiment has lasted at `at`.
     pub(super) fn elapsed_at(&self, at: SimTime) -> Span {
         at.since(self.start)
     }

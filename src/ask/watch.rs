@@ -44,7 +44,7 @@ pub(super) struct WorkloadWatch {
     pub(super) last_change: SimTime,
     /// How long a new container takes to get ready.
     pub(super) start_time: Span,
-    /// When the last grace period of a terminating pod ends, or the last starting pod should be ready.
+    /// The latest time at which a grace period ends or a starting pod should be ready.
     pub(super) latest_deadline: SimTime,
 }
 
@@ -128,7 +128,6 @@ impl WorkloadWatch {
         self.start_time + Span::secs(probes.map(delay).max().unwrap_or(0)).min(MAX_WAIT)
     }
 
-    /// Whether the scheduler has preempted a pod of this workload.
     pub(super) fn was_preempted(&self, owner: &WorkloadId) -> bool {
         self.record(owner).is_some_and(|record| !record.preempted.is_empty())
     }

@@ -123,11 +123,11 @@ fn count_messages(run: &Run, messages: &LaneMessageFilter, after: SimTime) -> u6
     let directory = run.sim().world().directory();
     let (from, to) = (directory.find(&messages.from), directory.find(&messages.to));
     let is_match = |delivery: &&Delivery| {
-        let about = delivery.object.as_ref().map_or("", |(_, key)| key.name.as_str());
+        let object_name = delivery.object.as_ref().map_or("", |(_, key)| key.name.as_str());
         Some(delivery.from) == from
             && Some(delivery.to) == to
             && delivery.lost.is_none()
-            && about.starts_with(&messages.about)
+            && object_name.starts_with(&messages.about)
     };
     let Some(observation) = run.seen() else { return 0 };
     let recent = observation.tape.deliveries().rev().take_while(|delivery| delivery.at > after);
@@ -136,11 +136,11 @@ fn count_messages(run: &Run, messages: &LaneMessageFilter, after: SimTime) -> u6
 
 /// Counts the matching pods with the scenario language's `pods` predicate.
 pub(super) fn count_pods(run: &Run, pods: &PodsPredicate) -> u64 {
-    let at_least = |min: &u64| {
+    let has_min_pods = |min: &u64| {
         let query = PodsPredicate { at_least: Some(*min), ..pods.clone() };
         holds_now(&Predicate::Pods(query), run)
     };
-    (1..=MAX_PODS).take_while(at_least).last().unwrap_or(0)
+    (1..=MAX_PODS).take_while(has_min_pods).last().unwrap_or(0)
 }
 
 fn numeric_field(run: &Run, field_ref: &NumericField) -> Option<u64> {
@@ -214,11 +214,11 @@ fn process_state(run: &Run, name: &str) -> LaneState {
 fn etcd_member_state(run: &Run, number: usize) -> LaneState {
     let sim = run.sim();
     let index = number.saturating_sub(1);
-    let seat = u32::try_from(index).map(ActorRole::Etcd);
-    let Some((member, seat)) = sim.world().etcd_member(index).zip(seat.ok()) else {
+    let role = u32::try_from(index).map(ActorRole::Etcd);
+    let Some((member, role)) = sim.world().etcd_member(index).zip(role.ok()) else {
         return label_state("yok", LaneTone::Off);
     };
-    if sim.state(sim.world().directory().slot(seat)) == ActorState::Crashed {
+    if sim.state(sim.world().directory().slot(role)) == ActorState::Crashed {
         return label_state("kapalı", LaneTone::Off);
     }
     let node = member.node();

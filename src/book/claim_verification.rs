@@ -110,8 +110,8 @@ mod tests {
         let file = "scenarios/first-pod.ron";
         let check = |expectation: &str| verify_claim(file, expectation, &RepoSources, Lang::Tr);
         assert_eq!(check(r#"eventually(that: event(reason: "Scheduled"))"#), ClaimResult::Holds);
-        let wrong = check(r#"never(that: event(reason: "Scheduled"))"#);
-        assert!(matches!(wrong, ClaimResult::Fails(_)), "{wrong:?}");
+        let failed = check(r#"never(that: event(reason: "Scheduled"))"#);
+        assert!(matches!(failed, ClaimResult::Fails(_)), "{failed:?}");
         let broken = check("neverr(that: x)");
         assert!(matches!(broken, ClaimResult::Unreadable(_)), "{broken:?}");
     }

@@ -1,10 +1,10 @@
-//! The page that holds the whole dashboard.
+//! The standalone dashboard page.
 //!
 //! Its template has both languages side by side, as `{{Turkish|English}}`.
 
 use crate::texts::Lang;
 
-/// The files of the theme that the page loads.
+/// The theme files that the page loads.
 const ASSETS: [&str; 7] = [
     "dashboard.css",
     "engine-loader.js",

@@ -232,7 +232,7 @@ fn render_correction(id: &str, book: &BookSources) -> String {
     let localize = |text: BookPageText| {
         text.fill(book.lang, &[("verdict", verdict_label(correction).text(book.lang))])
     };
-    let [noted, reason, truth] = match correction.verdict {
+    let [note_label, reason, truth] = match correction.verdict {
         // An omission cannot be quoted from the notes.
         ClaimAccuracy::Missing => {
             [BookPageText::NotNoted, BookPageText::WhySkipped, BookPageText::InFull]
@@ -244,7 +244,7 @@ fn render_correction(id: &str, book: &BookSources) -> String {
     };
     let mut out = format!("\n\n{CORRECTION_START} id=\"{id}\">");
     for (head, text) in
-        [(noted, &correction.claim), (reason, &correction.natural), (truth, &correction.truth)]
+        [(note_label, &correction.claim), (reason, &correction.natural), (truth, &correction.truth)]
     {
         let _ = write!(out, "<p><b>{}</b> {}</p>", localize(head), escape(text));
     }

@@ -107,16 +107,16 @@ pub fn directives(text: &str) -> impl Iterator<Item = Directive<'_>> {
 }
 
 fn parse_directive(text: &str, start: usize) -> Option<(Directive<'_>, usize)> {
-    let inside = start + 3;
-    let close = inside + text[inside..].find("}}")?;
-    let tag = &text[inside..close];
+    let content_start = start + 3;
+    let close = content_start + text[content_start..].find("}}")?;
+    let tag = &text[content_start..close];
     let (word, args) = tag.split_once(char::is_whitespace).unwrap_or((tag, ""));
     let mut end = close + 2;
     let mut body = None;
     if WITH_BODY.contains(&word) {
         let closing = format!("{{{{/{word}}}}}");
         let length = text[end..].find(&closing)?;
-        // Otherwise a block that lacks its end would swallow the next one.
+        // Otherwise an unclosed block would include the next one.
         if text[end..end + length].contains(&format!("{{{{#{word} ")) {
             return None;
         }

@@ -16,7 +16,7 @@ use super::run_cache::ChapterResults;
 use super::scenario_measurements::load_plan;
 use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
 
-/// Cumulative curves of one measure.
+/// A figure with the cumulative distributions of one measure.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 #[serde(rename = "Distribution")]
@@ -44,7 +44,7 @@ pub struct DistributionFigureSpec {
     pub credit: String,
 }
 
-/// One curve.
+/// One curve of a distribution figure.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 #[serde(rename = "Series")]

@@ -44,7 +44,7 @@ impl Drop for UnpackedBook {
     }
 }
 
-/// Creates a folder that did not exist before: other users may write to `parent` too.
+/// Creates a new, uniquely named directory, because other users may also write to `parent`.
 fn create_unique_dir(parent: &Path) -> io::Result<PathBuf> {
     let builder = &mut DirBuilder::new();
     #[cfg(unix)]
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn the_unpacked_book_has_every_source_of_the_checkout() {
+    fn unpacked_book_contains_all_source_files() {
         let unpacked = UnpackedBook::new_in(&std::env::temp_dir()).unwrap();
         let embedded = read_sources(unpacked.root());
         let checkout = read_sources(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")));
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn each_copy_has_its_own_folder_and_removes_it() {
+    fn each_copy_gets_a_unique_dir_that_is_removed_on_drop() {
         let [first, second] =
             [(); 2].map(|()| UnpackedBook::new_in(&std::env::temp_dir()).unwrap());
         assert_ne!(first.root(), second.root());

@@ -3,14 +3,11 @@
 use super::scenario_measurements::SCALE;
 use super::turkish_numbers::{ParsedNumber, UNITS};
 
-/// From zero to nineteen.
-const SMALL: &str = "zero one two three four five six seven eight nine ten eleven twelve thirteen \
+const ZERO_TO_NINETEEN: &str = "zero one two three four five six seven eight nine ten eleven twelve thirteen \
                      fourteen fifteen sixteen seventeen eighteen nineteen";
-/// From twenty to ninety.
 const TENS: &str = "twenty thirty forty fifty sixty seventy eighty ninety";
-/// From the first to the tenth.
 const ORDINALS: &str = "first second third fourth fifth sixth seventh eighth ninth tenth";
-/// The names of [`UNITS`], in their order.
+/// The English names of [`UNITS`], in the same order.
 const UNIT_NAMES: &str = "millisecond second minute hour kilobyte megabyte gigabyte";
 /// The nouns that make a preceding number a quantity.
 const COUNTED_NOUNS: &str = "address addresses container copy copies core customer day disk machine member \
@@ -25,7 +22,9 @@ fn word_index(list: &str, word: &str) -> Option<u64> {
 
 fn parse_cardinal(word: &str) -> Option<u64> {
     let large = word_index("hundred thousand", word).map(|index| 100 + index * 900);
-    word_index(SMALL, word).or(word_index(TENS, word).map(|index| index * 10 + 20)).or(large)
+    word_index(ZERO_TO_NINETEEN, word)
+        .or(word_index(TENS, word).map(|index| index * 10 + 20))
+        .or(large)
 }
 
 fn first_word(text: &str) -> (&str, &str) {

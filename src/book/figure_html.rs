@@ -20,7 +20,7 @@ pub(super) fn render_figure(id: &str, caption: &str, body: Option<&String>) -> S
     )
 }
 
-/// The stills of a figure and its controls, which are hidden until the script finds an engine.
+/// Renders a figure's still images and controls. The controls are hidden until the script finds an engine.
 pub(super) fn render_body(lang: Lang, figure: &LiveFigureSpec, stills: &Stills) -> String {
     let stills = &stills[usize::from(lang == Lang::En)];
     let at = figure.still.0.as_millis();
@@ -63,11 +63,11 @@ fn render_still(Still { at, wide, narrow }: &Still, is_main: bool) -> String {
 }
 
 fn render_controls(lang: Lang, figure: &LiveFigureSpec, Still { at, wide, .. }: &Still) -> String {
-    let [play, time, reset, undo, open, no_engine] =
+    let [play_label, time, reset, undo, open, no_engine] =
         [W::Play, W::Time, W::Reset, W::Undo, W::Open, W::NoEngine].map(|label| label.text(lang));
     let spec = figure.spec();
     let mut out = format!(
-        "<div class=\"controls\" hidden><div class=\"transport\"><button class=\"play\">{play}</button>\
+        "<div class=\"controls\" hidden><div class=\"transport\"><button class=\"play\">{play_label}</button>\
          <input type=\"range\" aria-label=\"{time}\" min=\"{}\" max=\"{}\" value=\"{at}\">\
          <button class=\"reset\">{reset}</button></div><div class=\"breaks\">",
         spec.from, spec.until

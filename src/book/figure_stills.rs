@@ -1,4 +1,4 @@
-//! The stills of the live figures: one run for each, drawn in both languages and both layouts.
+//! Renders the still images of interactive figures in both languages and layouts, with one run per figure.
 
 use serde::Deserialize;
 
@@ -13,7 +13,7 @@ use super::scenario_measurements::load_plan;
 use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
 use super::{BookError, figure_html};
 
-/// A live figure.
+/// The definition of an interactive figure.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Figure")]
 pub struct LiveFigureSpec {

@@ -1,4 +1,4 @@
-//! The glossary in the book: a term as a link, and the English term beside its first use.
+//! Links terms to the glossary and adds the English term after the first use.
 
 use crate::course::glossary::Glossary;
 pub(super) use crate::course::glossary::GlossaryEntry;

@@ -63,7 +63,7 @@ pub fn find_hardcoded(text: &str) -> Vec<(usize, String)> {
     find_hardcoded_in(Lang::Tr, text)
 }
 
-/// The quantities of Turkish prose, each with its line.
+/// Finds the quantities in Turkish prose, with their lines.
 fn turkish_quantities(prose: &str) -> Vec<(usize, String)> {
     let words = tokenize(prose);
     let (mut found, mut at) = (Vec::new(), 0);
@@ -107,8 +107,8 @@ fn strip_non_prose(text: &str) -> String {
     let (mut out, mut rest) = (String::with_capacity(text.len()), text);
     while let Some(ch) = rest.chars().next() {
         let hidden = NON_PROSE.iter().find_map(|(opens, closes, replacement)| {
-            let inside = rest.strip_prefix(opens)?.find(closes)?;
-            Some((opens.len() + inside + closes.len(), *replacement))
+            let content_len = rest.strip_prefix(opens)?.find(closes)?;
+            Some((opens.len() + content_len + closes.len(), *replacement))
         });
         let length = hidden.map_or(ch.len_utf8(), |(length, _)| length);
         match hidden {

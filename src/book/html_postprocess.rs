@@ -30,10 +30,9 @@ const ENGLISH_NAMES: &[&str] = &[
     "containerd",
 ];
 
-/// Elements whose text is left alone.
 const SKIPPED_ELEMENTS: &[&str] = &["pre", "script", "style", "svg", "title"];
 
-/// Marks the English words between `<main` and its end.
+/// Marks the English words in the `<main>` element.
 pub fn mark_english_words(page: &str) -> String {
     let Some(start) = page.find("<main") else { return page.to_owned() };
     let end = page.find("</main>").unwrap_or(page.len());
@@ -65,9 +64,9 @@ pub fn mark_english_words(page: &str) -> String {
         rest = tail;
         if tag == "<code>" {
             // Do not mark words again inside a `code` element.
-            let inside = rest.find('<').unwrap_or(rest.len());
-            out.push_str(&rest[..inside]);
-            rest = &rest[inside..];
+            let text_len = rest.find('<').unwrap_or(rest.len());
+            out.push_str(&rest[..text_len]);
+            rest = &rest[text_len..];
         }
     }
     out.push_str(rest);

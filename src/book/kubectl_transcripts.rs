@@ -1,4 +1,4 @@
-//! Runs the `run_kubectl` blocks of the pages and records what they print.
+//! Runs the pages' `kubectl` blocks and records their output.
 //!
 //! All blocks of a scenario share one run. Each block works on a copy taken at its own time.
 
@@ -18,14 +18,14 @@ use super::listings::{
 use super::scenario_measurements::{load_plan, to_sim_time};
 use super::source_loader::{BookSources, ProjectDirectory, page_name, scenario_file};
 
-/// How much virtual time one command may wait.
+/// The timeout of one command, in simulated time.
 const COMMAND_TIMEOUT: Span = Span::mins(15);
 /// The simulated time between two polls of a waiting command.
 const POLL_INTERVAL: Span = Span::millis(50);
 /// How far past the end of its scenario a block may run.
 const OVERTIME: Span = Span::mins(24 * 60);
 
-/// The recorded output of a `run_kubectl` block.
+/// The recorded output of a `kubectl` block.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct KubectlTranscript {
@@ -35,7 +35,7 @@ pub struct KubectlTranscript {
     pub commands: Vec<(String, String)>,
 }
 
-/// Transcripts by the name of the page and the key of the block.
+/// Transcripts keyed by page name and block key.
 pub type Transcripts = BTreeMap<(String, String), KubectlTranscript>;
 
 /// A block with its page and that page's manifests.
@@ -47,7 +47,6 @@ struct BlockJob<'s> {
 }
 
 impl BookSources {
-    /// Runs the blocks of these pages.
     pub(super) fn record_transcripts(
         &self,
         pages: &[(&str, Listings<'_>)],
@@ -92,7 +91,7 @@ pub(super) fn extended_timeline(mut plan: Plan, observe: bool) -> Result<Timelin
         .map_err(|error| error.to_string())
 }
 
-/// Runs a block up to its first problem.
+/// Runs a block, stopping at the first error.
 fn run_block(
     job: &BlockJob<'_>,
     shared: &mut Timeline,
@@ -177,8 +176,8 @@ pub(super) fn run_kubectl(
             KubectlProgress::NeedsEdit(_) => {
                 session.provide(Err("a page has no editor; use kubectl patch".to_owned()));
             }
-            KubectlProgress::Waits if now >= deadline => return (None, output),
-            KubectlProgress::Waits => timeline.seek(deadline.min(now + POLL_INTERVAL)),
+            KubectlProgress::Waiting if now >= deadline => return (None, output),
+            KubectlProgress::Waiting => timeline.seek(deadline.min(now + POLL_INTERVAL)),
         }
     }
 }

@@ -5,29 +5,29 @@
 //! fark}}49{{/sayi}}` is a number that is updated from its run; the build fails if the value drifts too far.
 //! It also fails on a hard-coded quantity without a stated reason.
 //!
-//! | file | contents |
+//! | File | Contents |
 //! |---|---|
 //! | `directive_parser` | parsing of directives and their locations |
 //! | `topic_coverage` `chapter_structure_check` | coverage of the course's topics; the required structure of a chapter |
 //! | `claim_verification` | verifies a claim against a run of its scenario |
 //! | `chapter_ron_schema` | a chapter's numbers, animations and sliders (`book/stages/NN.ron`) |
-//! | `scenario_measurements` `animation_model` `animation_lane_state` `run_cache` | computes them with as few runs as possible |
+//! | `scenario_measurements` `animation_model` `animation_lane_state` `run_cache` | computes numbers and animations with as few runs as possible |
 //! | `scenario_input_values` `hardcoded_number_check` | a run's input values; hard-coded quantities |
 //! | `turkish_numbers` `interactive_widgets` | number formatting; animations, predictions and sliders as HTML |
 //! | `static_cluster_picture` `sequence_diagram` `dashboard_view_tables` | static pictures; sequence diagrams; dashboard tables |
 //! | `listings` `manifest_check` `kubectl_transcripts` `listing_html` | manifests and kubectl blocks: parsing, checking, running, HTML |
-//! | `figure_stills` `figure_html` | live figures: their stills; their HTML |
+//! | `figure_stills` `figure_html` | still images and HTML of interactive figures |
 //! | `distribution_figures` | distributions over many seeds, beside published quantiles |
 //! | `glossary` | terms, and the English term at first use |
 //! | `page_selection` | checking only some pages; counting runs |
-//! | `english_edition` `translation_overlay` `translation_check` `english_numbers` | the English edition: assembly, its overlay files, its checks, its numbers |
+//! | `english_edition` `translation_overlay` `translation_check` `english_numbers` | assembly, overlay files, checks and number parsing for the English edition |
 //! | `worksheet` | printable worksheets |
 //! | `quiz_html` | interactive quiz questions |
 //! | `html_postprocess` `minify` | headings and language markup for screen readers; minification |
 //! | `directive_expansion` | expands directives to HTML with a text fallback |
 //! | `source_loader` `embedded_sources` | the book's source directory, read once; the built-in book, for use outside a checkout |
-//! | `dashboard_page` | the page with the whole dashboard |
-//! | `search` | the index of the search |
+//! | `dashboard_page` | the standalone dashboard page |
+//! | `search` | the search index |
 //! | `build` `serve` | the mdBook build; a localhost server (feature `book`) |
 //! | `browser_links` `web_engine` `site_inventory` | links into the dashboard page; the engine folder; the list of a site's files |
 //!

@@ -8,7 +8,6 @@ use super::directive_parser::{Directive, directives, line_of, split_args};
 
 /// The longest manifest line that a lesson can show untruncated in an 80-column terminal.
 const MAX_COLUMNS: usize = 76;
-/// The longest `sleep`.
 const SLEEP_MAX_SECS: u64 = 3600;
 
 /// A line number and an error message.

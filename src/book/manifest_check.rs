@@ -21,7 +21,7 @@ use super::listings::{Listings, ManifestListing, PageProblem};
 use super::scenario_measurements::load_plan;
 use super::source_loader::{BookSources, ProjectDirectory, scenario_file};
 
-/// A cluster without objects, so that no field of a manifest is completed by an existing object.
+/// An empty cluster, so that no existing object supplies fields that a manifest lacks.
 const EMPTY_SCENARIO: &str =
     r#"(title: "empty", until: "1m", cluster: (nodes: [(name: "n", count: 1)]))"#;
 /// The time by which the empty cluster has booted.

@@ -46,7 +46,7 @@ pub fn minify_html(page: &str) -> String {
         page = FIGURE_ASSETS.iter().fold(page, |page, line| page.replace(line, ""));
     }
     let mut out = String::with_capacity(page.len());
-    // In code a `<` is escaped, so its line breaks stay.
+    // `<` is escaped in code, so line breaks in code are preserved.
     for (index, part) in page.split('<').enumerate() {
         let name = part.trim_start_matches('/').split([' ', '>']).next().unwrap_or_default();
         if BLOCK_ELEMENTS.contains(&name) {
@@ -79,8 +79,8 @@ fn without_self_links(page: &str) -> String {
     let mut parts = page.split(SELF_LINK);
     let mut out = parts.next().unwrap_or_default().to_owned();
     for part in parts {
-        let inside = part.split_once('>').map_or(part, |(_, inside)| inside);
-        out.push_str(&inside.replacen("</a></h", "</h", 1));
+        let content = part.split_once('>').map_or(part, |(_, content)| content);
+        out.push_str(&content.replacen("</a></h", "</h", 1));
     }
     out
 }

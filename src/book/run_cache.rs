@@ -39,7 +39,7 @@ pub struct ChapterResults {
     pub moments: BTreeMap<(String, String), (String, usize)>,
     /// The output of the `kubectl` blocks.
     pub transcripts: Transcripts,
-    /// The language of the HTML and of the phrases.
+    /// The language of the rendered HTML and text.
     pub lang: Lang,
     /// The data that the figures were rendered from.
     pub recorded: RecordedResults,

@@ -63,7 +63,7 @@ struct IndexedPage {
 #[serde(rename = "Index")]
 struct SearchIndex {
     pages: Vec<IndexedPage>,
-    /// English and Turkish words of each row of the glossary.
+    /// The English and Turkish words of each glossary row.
     terms: Vec<[Vec<String>; 2]>,
     /// Whether the words are English stems.
     #[serde(default)]
@@ -172,7 +172,7 @@ fn directive_text(directive: &Directive<'_>, book: &BookSources) -> String {
     }
 }
 
-/// The words of both languages in a row of the glossary.
+/// Returns the English and Turkish words of a glossary row.
 fn parse_glossary_row(line: &str) -> Option<[Vec<String>; 2]> {
     let mut cells = line.strip_prefix('|')?.split('|').map(str::trim);
     let (english, turkish) = (cells.next()?, cells.next()?);

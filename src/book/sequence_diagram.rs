@@ -28,7 +28,7 @@ pub struct SequenceDiagramSpec {
     pub from: Duration,
     /// The processes, from left to right.
     pub between: Vec<DiagramParticipant>,
-    /// The messages, in their order.
+    /// The messages, in order.
     pub arrows: Vec<DiagramMessage>,
 }
 
@@ -42,7 +42,7 @@ pub struct DiagramParticipant {
     pub name: String,
 }
 
-/// One message.
+/// A message in a sequence diagram.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename = "Arrow")]
 pub struct DiagramMessage {
@@ -106,10 +106,10 @@ fn matches_delivery(
 ) -> bool {
     let slot =
         |position| run.sim().world().directory().find(&participant(diagram, position)?.process);
-    let about = delivery.object.as_ref().map_or("", |(_, key)| key.name.as_str());
+    let object_name = delivery.object.as_ref().map_or("", |(_, key)| key.name.as_str());
     (slot(arrow.from), slot(arrow.to)) == (Some(delivery.from), Some(delivery.to))
         && delivery.word == arrow.word
-        && about.starts_with(&arrow.about)
+        && object_name.starts_with(&arrow.about)
 }
 
 pub(super) fn render_diagram(

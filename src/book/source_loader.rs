@@ -64,7 +64,7 @@ pub struct BookSources {
     pub chapters: Vec<ChapterSource>,
     /// Pages without front matter, sorted by file.
     pub appendices: Vec<Appendix>,
-    /// Corrections of the notes.
+    /// The corrections to the course notes.
     pub corrections: Vec<Correction>,
     /// The topics of the course notes, each with the run that demonstrates it.
     pub rows: Vec<TopicRow>,
@@ -447,11 +447,11 @@ impl BookSources {
 
     /// Returns an error message if the number is undefined or differs too much from its run.
     fn check_number(&self, name: &str, text: &str) -> Option<String> {
-        let has = |(_, file): &(String, ChapterSpec)| {
+        let defines_number = |(_, file): &(String, ChapterSpec)| {
             file.numbers.iter().any(|spec| spec.name == name)
                 || file.inputs.iter().any(|spec| spec.name == name)
         };
-        if !self.stages.iter().any(has) {
+        if !self.stages.iter().any(defines_number) {
             return Some(format!("{name} sayısı book/stages içinde yok"));
         }
         self.played.phrase(name, text)?.err()

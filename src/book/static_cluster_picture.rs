@@ -1,4 +1,4 @@
-//! Draws a static picture of one point in time of a run, in the page's own fonts and colours.
+//! Draws a static picture of a run at a given time, using the page's fonts and colors.
 //!
 //! The picture is HTML, so it adapts to narrow screens and needs no alternative text.
 
@@ -55,7 +55,7 @@ pub enum DrawingKind {
     Talk(SequenceDiagramSpec),
     /// The etcd keys with any of these prefixes.
     Keys(Vec<String>),
-    /// Tables of a view of the dashboard.
+    /// Tables from a dashboard view.
     View(ViewTableSpec),
 }
 
@@ -73,7 +73,7 @@ pub struct MachineSelection {
 /// The index of the STATUS column in `kubectl get` for pods and for nodes.
 const STATUS_COLUMNS: (usize, usize) = (2, 1);
 
-/// The picture as HTML.
+/// Renders the picture as HTML.
 ///
 /// Errors: the run cannot start, the time is never reached, or an expected string is missing.
 pub fn draw(plan: Plan, drawing: &DrawingSpec) -> Result<String, String> {
@@ -180,13 +180,13 @@ fn resolve_time(plan: &Plan, at: &str) -> Result<SimTime, String> {
 
 fn render_machines(run: &Run, spec: &MachineSelection, lang: Lang) -> String {
     let directory = run.sim().world().directory();
-    let has = |machine: &ClusterMachine, predicate: fn(ActorRole) -> bool| {
+    let has_role = |machine: &ClusterMachine, predicate: fn(ActorRole) -> bool| {
         machine.slots.iter().any(|slot| directory.role(*slot).is_some_and(predicate))
     };
     let is_selected = |machine: &&ClusterMachine| match spec.named.as_slice() {
         [] => {
-            has(machine, |role| matches!(role, ActorRole::Runtime(_)))
-                && !has(machine, |role| matches!(role, ActorRole::ApiServer(_)))
+            has_role(machine, |role| matches!(role, ActorRole::Runtime(_)))
+                && !has_role(machine, |role| matches!(role, ActorRole::ApiServer(_)))
         }
         named => named.iter().any(|name| machine.name == name.as_str()),
     };

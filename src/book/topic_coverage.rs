@@ -1,4 +1,4 @@
-//! Coverage of the course's topics: which the pages teach, and which a run demonstrates.
+//! Checks which course topics are covered by a page and demonstrated by a run.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -78,10 +78,10 @@ impl BookSources {
         let leftovers: BTreeSet<&str> =
             words.filter(|word| is_turkish(word) && !is_name(word)).collect();
         let line_of = |word: &str| {
-            let has = |line: &str| {
+            let contains_word = |line: &str| {
                 line.split(|ch: char| !ch.is_alphanumeric()).any(|token| token == word)
             };
-            text.lines().position(has).map_or(1, |line| line + 1)
+            text.lines().position(contains_word).map_or(1, |line| line + 1)
         };
         let lines: BTreeSet<usize> = leftovers.iter().map(|word| line_of(word)).collect();
         let at = |line: usize| {
@@ -128,13 +128,13 @@ fn extract_prose(markdown: &str) -> String {
         let hidden = NON_PROSE.iter().find_map(|(opens, closes)| {
             Some((*opens, rest.strip_prefix(opens)?.split_once(closes)?))
         });
-        let Some((opens, (inside, after))) = hidden.filter(|_| !rest.starts_with("< ")) else {
+        let Some((opens, (content, after))) = hidden.filter(|_| !rest.starts_with("< ")) else {
             out.push(ch);
             rest = &rest[ch.len_utf8()..];
             continue;
         };
         if opens == "<pre" {
-            out.extend(inside.split("<i>").skip(1).filter_map(|part| part.split("</i>").next()));
+            out.extend(content.split("<i>").skip(1).filter_map(|part| part.split("</i>").next()));
         }
         out.push(' ');
         rest = after;
@@ -163,7 +163,7 @@ fn signature(directive: &Directive<'_>) -> Option<String> {
     Some(format!("{} {rest}", directive.word))
 }
 
-/// The signatures and the headings of a page with their lines; each number only once.
+/// A page's directive signatures and headings, with their lines. Repeated numbers are listed once.
 fn outline(text: &str) -> Vec<PageProblem> {
     let mut items: Vec<PageProblem> = directives(text)
         .filter_map(|directive| Some((directive.line, signature(&directive)?)))

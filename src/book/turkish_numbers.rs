@@ -12,14 +12,12 @@ pub use crate::aliases::turkish_numbers::*;
 /// One half, in thousandths.
 const HALF: u64 = SCALE / 2;
 
-/// From one to nine.
 const ONES: [&str; 9] = ["bir", "iki", "üç", "dört", "beş", "altı", "yedi", "sekiz", "dokuz"];
 
 /// From ten to a hundred.
 const TENS: [&str; 10] =
     ["on", "yirmi", "otuz", "kırk", "elli", "altmış", "yetmiş", "seksen", "doksan", "yüz"];
 
-/// From the first to the tenth.
 const ORDINALS: [&str; 10] = [
     "birinci",
     "ikinci",
@@ -47,7 +45,7 @@ pub(super) const UNITS: [(&str, &[&str], u64); 7] = [
 /// The number at the start of a phrase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ParsedNumber<'t> {
-    /// In thousandths.
+    /// The value, in thousandths.
     pub(super) value: u64,
     /// The number of decimal places, or `None` if the number is spelled out.
     pub(super) decimals: Option<usize>,

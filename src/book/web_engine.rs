@@ -35,9 +35,9 @@ impl WebEngine {
         EMBEDDED.map(|files| WebEngine(FILES.into_iter().zip(files).map(embedded).collect()))
     }
 
-    /// Reads a folder.
+    /// Reads the engine from a directory.
     ///
-    /// Errors: the file that cannot be read or is empty, and why.
+    /// Errors: the name of the unreadable or empty file, and the error.
     pub fn read(folder: &Path) -> Result<WebEngine, (&'static str, io::Error)> {
         let read = |name: &'static str| match std::fs::read(folder.join(name)) {
             Ok(bytes) if bytes.is_empty() => Err((name, io::ErrorKind::UnexpectedEof.into())),
@@ -54,7 +54,7 @@ impl WebEngine {
         text.split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
-    /// Writes the folder into a site.
+    /// Writes the engine directory into a site.
     ///
     /// Errors: any I/O error.
     pub fn write(&self, site: &Path) -> io::Result<()> {

@@ -1,4 +1,4 @@
-//! The option `--catalog DIR`: folders with further entries for the catalogue of programs.
+//! The `--catalog DIR` option, which adds entries to the program catalog.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! Finds the chapter that an argument names: by its number, its id or the beginning of its id.
+//! Resolves a chapter argument, which may be a number, an id or an id prefix.
 
 use crate::scenario::did_you_mean::nearest;
 use crate::texts::cli::CliMessage;

@@ -65,12 +65,12 @@ fn help_template(lang: Lang) -> String {
 pub(super) fn subcommand(
     lang: Lang,
     (name, turkish): (&'static str, &'static str),
-    about: impl Key,
+    summary: impl Key,
     synopsis: &str,
 ) -> clap::Command {
     clap::Command::new(name)
         .alias(turkish)
-        .about(with_alias(lang, about, turkish))
+        .about(with_alias(lang, summary, turkish))
         .disable_help_flag(true)
         .next_help_heading(HelpText::Options.text(lang))
         .help_template(help_template(lang))
@@ -132,7 +132,7 @@ pub(super) fn repeatable(
     option(lang, names, value, help).action(ArgAction::Append)
 }
 
-/// The values of an option. The Turkish ones work in both languages, but English does not offer them.
+/// The possible values of an option. Turkish values are always accepted, but hidden in the English help.
 pub(super) fn choices(
     lang: Lang,
     english: &[&'static str],

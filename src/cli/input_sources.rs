@@ -57,7 +57,7 @@ pub(super) struct InputSources {
     read: RefCell<OrderedMap<String, SharedSourceText>>,
     /// Texts with their secrets removed.
     redacted: RefCell<OrderedMap<String, SharedSourceText>>,
-    /// The encodings that had to be guessed, by the name of the text.
+    /// The guessed encodings, by file name.
     guessed: RefCell<OrderedMap<String, &'static str>>,
 }
 
@@ -246,7 +246,7 @@ fn run_kustomize(folder: &str, lang: Lang) -> Result<String, InputArgError> {
     Err(InputArgError(CliMessage::NoKustomize.fill(lang, &[("folder", folder)])))
 }
 
-/// The path of a built-in scenario, for its path or its short name.
+/// Resolves a path or short name to the path of a built-in scenario.
 pub(super) fn built_in_path(name: &str) -> Option<String> {
     let path = format!("scenarios/{}.ron", name.trim_end_matches(".ron"));
     [name.to_owned(), path].into_iter().find(|path| built_in(path).is_some())

@@ -84,7 +84,7 @@ pub fn main() -> ExitCode {
 }
 
 fn dispatch(args: &[String], lang: Lang) -> CliExit {
-    let ParsedCommandLine { verb, matches, output, course, catalog } =
+    let ParsedCommandLine { command, matches, output, course, catalog } =
         match argument_parsing::parse_command_line(args, lang) {
             Ok(parsed) => parsed,
             Err(exit) => return exit,
@@ -97,6 +97,6 @@ fn dispatch(args: &[String], lang: Lang) -> CliExit {
     {
         return exit;
     }
-    let exit = (verb.run)(&matches, &mut screen);
+    let exit = (command.run)(&matches, &mut screen);
     screen.finish(exit)
 }

@@ -14,7 +14,7 @@ use crate::cli::input_sources::InputSources;
 #[derive(Debug)]
 pub(super) struct PreparedPlan {
     pub(super) plan: Arc<Plan>,
-    /// The names that were loaded.
+    /// The names of the input files.
     pub(super) names: Vec<String>,
     /// The command-line overrides that were applied.
     pub(super) overrides: Overrides,
@@ -36,7 +36,7 @@ pub(super) fn rerun_command(names: &[String], overrides: &Overrides, seed: u64) 
     command_line("run", names, overrides, &format!("--seed {seed}"))
 }
 
-/// A command line for `verb` on the same input, with the verb's own `options`.
+/// Builds the command line for a subcommand with the same inputs and extra `options`.
 pub(super) fn command_line(
     verb: &str,
     names: &[String],

@@ -72,6 +72,6 @@ impl RunReader for ForgetFacts {
     fn on_checkpoint(&mut self, _run: &Run, _checkpoint: &Checkpoint) {}
 
     fn after_checkpoint(&mut self, run: &mut Run) {
-        run.forget_facts();
+        run.prune_facts();
     }
 }

@@ -26,7 +26,7 @@ use crate::cli::reports::output_files::is_recording;
 
 /// Loads a plan from command-line arguments, printing diagnostics on failure.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(super) fn load_inputs(
     inputs: &[String],
     overrides: &Overrides,
@@ -56,7 +56,7 @@ pub(super) fn load_inputs(
 
 /// Loads a plan from names that are already resolved.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(super) fn load_resolved(
     names: Vec<String>,
     overrides: &Overrides,
@@ -141,7 +141,7 @@ pub(super) fn show_errors(
 
 /// Starts a run of the plan.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(super) fn start_run(prepared: &PreparedPlan, screen: &mut CliScreen) -> Result<Run, CliExit> {
     let progress = ProgressIndicator::start(CliMessage::Starting, screen);
     let run = Run::new(prepared.plan.clone(), RunOptions::default());

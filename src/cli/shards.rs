@@ -101,7 +101,7 @@ pub(super) fn args(lang: Lang) -> [Arg; 2] {
 
 /// Reads the options of [`args`].
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(super) fn mode(matches: &ArgMatches, screen: &mut CliScreen) -> Result<ShardMode, CliExit> {
     let text = |name: &str| shared_options::text(matches, name);
     let Some((spec, folder)) = text("shard").zip(text("out")) else {
@@ -116,7 +116,7 @@ pub(super) fn mode(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Shard
 /// Runs one shard and writes its file, unless the file already exists. `run_seeds` returns one result per
 /// seed, in order.
 ///
-/// The exit code is 0 whatever the seeds found: a batch system would retry a shard that fails.
+/// The exit code is 0 regardless of the results, because a batch system would retry a failed shard.
 pub(super) fn run<D: Serialize, T: Serialize + DeserializeOwned>(
     job: &ShardedJob<D>,
     (shard, folder): (JobShard, &str),

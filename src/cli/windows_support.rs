@@ -24,7 +24,7 @@ pub(super) fn with_large_stack<T: Send>(program: impl Fn() -> T + Sync) -> T {
     })
 }
 
-/// The input files of a command line as a Unix shell would have passed them.
+/// Expands wildcards in the input file arguments, as a Unix shell would.
 ///
 /// Other arguments are not expanded: `*` is also a verb and a resource in `who-can`.
 pub(super) fn input_files(args: &[String]) -> Vec<String> {
@@ -88,7 +88,6 @@ pub(super) fn has_colour_console() -> bool {
 mod tests {
     use super::*;
 
-    /// A new folder with these empty files.
     fn temp_dir_with(name: &str, files: &[&str]) -> PathBuf {
         let folder = std::env::temp_dir().join(format!("prova-{name}-{}", std::process::id()));
         std::fs::create_dir(&folder).unwrap();

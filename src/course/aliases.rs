@@ -102,6 +102,7 @@ pub(crate) mod progress_recovery {
 }
 
 pub(crate) mod quiz {
+    pub use crate::quiz::chapter_quiz as of_chapter;
     pub use crate::quiz::{
         MultipleChoice as Choice, NumericAnswer as Number, QuizOption as Opt,
         localized_quiz as spoken,

@@ -54,8 +54,10 @@ pub fn text(path: &str) -> Option<&'static str> {
 /// Whether `path` belongs to an exercise that the custom course replaces completely.
 fn is_replaced(path: &str) -> bool {
     let id = path.strip_prefix("scenarios/exercises/").and_then(|rest| rest.split('/').next());
-    let has = |file: &str| id.is_some_and(|id| is_custom(&path_of(id, file)));
-    has("exercise.ron") && has("text.md") && (has("start.ron") || has("stage.ron"))
+    let has_custom_file = |file: &str| id.is_some_and(|id| is_custom(&path_of(id, file)));
+    has_custom_file("exercise.ron")
+        && has_custom_file("text.md")
+        && (has_custom_file("start.ron") || has_custom_file("stage.ron"))
 }
 
 /// Whether an exercise belongs to Prova's course, either embedded or read from a Prova checkout.

@@ -207,7 +207,7 @@ fn check_names(exercise: &Exercise, lang: Lang) -> Vec<String> {
     }
     let disk = exercise.workspace_with(exercise.reference_texts(true));
     let file = if exercise.has_hidden_scenario() { HIDDEN_SCENARIO_FILE } else { "solution.ron" };
-    // A check may name what the solution of an incident creates.
+    // A check may refer to objects that the incident's solution creates.
     let mut commands = Vec::new();
     if let (Some(incident), Ok(Submission::Scenario(scenario))) =
         (&exercise.incident, load_work(exercise, "solution", lang))

@@ -28,8 +28,7 @@ impl Exercise {
         !self.files.is_empty() || self.incident.is_some()
     }
 
-    /// Whether a learner's solution must pass further seeds. Answers are about one run, and a
-    /// journal names the pods of one run.
+    /// Whether a solution must pass additional seeds. Answers and journals are specific to one run.
     pub fn needs_more_seeds(&self) -> bool {
         !self.kind.answers() && self.incident.is_none()
     }
@@ -179,7 +178,6 @@ pub(super) struct ExerciseSources<'s> {
 }
 
 impl ExerciseSources<'_> {
-    /// The name of the scenario.
     pub(super) fn name(&self) -> String {
         workspace_path(self.exercise, HIDDEN_SCENARIO_FILE)
     }

@@ -166,7 +166,7 @@ pub struct Exercise {
     /// The explanation shown once the exercise is solved.
     #[serde(default)]
     pub debrief: Debrief,
-    /// The language of its texts.
+    /// The language of the exercise's texts.
     #[serde(skip)]
     pub lang: Lang,
     /// Translations of answer words from the other language into this one.
@@ -183,9 +183,9 @@ pub struct Exercise {
 /// The explanation shown after an exercise is solved.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 pub struct Debrief {
-    /// Why it worked.
+    /// An explanation of why the solution works.
     pub why: BilingualText,
-    /// Where it happens in real clusters.
+    /// How the problem occurs in real clusters.
     pub real: BilingualText,
     /// Passages shown before `why`, for matching solutions only.
     #[serde(default)]
@@ -199,9 +199,9 @@ pub struct Debrief {
 pub struct DebriefPassage {
     /// The rule that identifies this kind of solution.
     pub when: ObjectRule,
-    /// In Turkish.
+    /// The Turkish text.
     pub tr: String,
-    /// In English. Default: the Turkish.
+    /// The English text. Default: the Turkish text.
     #[serde(default)]
     pub en: String,
 }
@@ -210,9 +210,9 @@ pub struct DebriefPassage {
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(rename = "Both")]
 pub struct BilingualText {
-    /// In Turkish.
+    /// The Turkish text.
     pub tr: String,
-    /// In English. Default: the Turkish.
+    /// The English text. Default: the Turkish text.
     #[serde(default)]
     pub en: String,
 }
@@ -315,7 +315,7 @@ pub struct EventCountQuery {
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Worded")]
 pub struct ExpectedText {
-    /// The word.
+    /// The expected word.
     pub is: String,
     /// Expectations that must hold in the run; otherwise the exercise is invalid.
     #[serde(default)]
@@ -333,7 +333,7 @@ pub struct ExpectedOrder {
     pub proof: Vec<Expectation>,
 }
 
-/// How far off an answer may be.
+/// The allowed deviation from the correct answer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Deserialize)]
 pub enum Tolerance {
     /// An exact match.
@@ -386,7 +386,7 @@ pub struct MisconceptionCondition {
     pub answer: Option<String>,
     /// The value of this setting is in the range (seconds for durations).
     pub setting: Option<String>,
-    /// The text.
+    /// The answer text to match.
     pub text: Option<String>,
     /// Lower bound.
     pub from: Option<f64>,
@@ -422,7 +422,7 @@ impl Exercise {
         markdown_to_blocks::blocks(&lines.collect::<String>())
     }
 
-    /// The task.
+    /// The task description.
     pub fn text(&self) -> &'static str {
         let file = |name: &str| embedded_assets::text(&embedded_assets::path_of(&self.id, name));
         let translation = if self.lang == Lang::En { file("text.en.md") } else { None };
@@ -460,7 +460,7 @@ pub fn exercise(id: &str) -> Option<Loaded<Exercise>> {
 pub fn localized_exercise(id: &str, lang: Lang) -> Option<Loaded<Exercise>> {
     let path = embedded_assets::path_of(id, "exercise.ron");
     let mut loaded = parse(&path, embedded_assets::text(&path)?);
-    // The id names the learner's folder, so a file must not choose it.
+    // The ID is used as the learner's directory name, so the file must not override it.
     if let Some(exercise) = &mut loaded.value {
         id.clone_into(&mut exercise.id);
     }

@@ -99,7 +99,7 @@ impl Exercise {
         for mistake in &mut self.misconceptions {
             replace(&mut mistake.note, notes.get(&mistake.name));
             for text in mistake.when.iter_mut().filter_map(|when| when.text.as_mut()) {
-                // An order is written with commas.
+                // The answer to an ordering question is comma-separated.
                 let parts = text.split(", ");
                 let parts: Vec<&str> =
                     parts.map(|part| words.get(part).map_or(part, String::as_str)).collect();

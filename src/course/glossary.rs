@@ -1,4 +1,4 @@
-//! The glossary: finds the row of a term, and puts the English term beside its first use.
+//! Looks up glossary terms and adds the English term after the first use.
 
 use std::cmp::Reverse;
 
@@ -56,7 +56,8 @@ impl<'t> Glossary<'t> {
         Glossary { rows: rows.collect(), lang }
     }
 
-    /// The row of a term in any of its forms: `sahibi` means `sahip`, and `kesinleşir` `kesinleştirmek`.
+    /// Finds the entry for an inflected term: `sahibi` matches `sahip`, and `kesinleşir` matches
+    /// `kesinleştirmek`.
     pub fn find(&self, word: &str) -> Option<GlossaryEntry<'t>> {
         let query = fold(word);
         let candidates =

@@ -202,8 +202,7 @@ pub fn grade_submission(
     Ok(verdict)
 }
 
-/// How many of the seeds pass, and the first that does not. Answers and journals have one
-/// seed only.
+/// Returns the number of passing seeds and the first failing one. Answers and journals use only one seed.
 ///
 /// Errors: as [`grade_submission`].
 pub fn grade_extra_seeds(
@@ -365,19 +364,20 @@ pub(super) fn to_check_result(
     match outcome {
         ExpectationOutcome::Held(at) => CheckResult { at: *at, ..empty },
         ExpectationOutcome::Broken(finding) => {
-            let ExpectationFailure { at, seen: observed, about } = finding;
+            let ExpectationFailure { at, seen: observed, about: object_name } = finding;
             let expectation = &narrow_to_deciding_part(expectation, observed);
             let fact = run.seen().and_then(|observation| {
-                failure_cause::nearest_cause(expectation, (*at, about.as_ref()), observation)
+                failure_cause::nearest_cause(expectation, (*at, object_name.as_ref()), observation)
             });
-            let about = about.as_ref().map(|(kind, key)| fact_sentence::object_name(*kind, key));
+            let object_name =
+                object_name.as_ref().map(|(kind, key)| fact_sentence::object_name(*kind, key));
             let origin = run.seen().zip(fact);
             let cause = origin.and_then(|(observation, fact)| {
                 failure_cause::describe_cause(fact, observation, lang)
             });
             let observed = observed_values::describe_observed(observed, lang);
-            let object =
-                about.or_else(|| expectations::object_of(expectation).map(ToString::to_string));
+            let object = object_name
+                .or_else(|| expectations::object_of(expectation).map(ToString::to_string));
             CheckResult { held: false, at: Some(*at), seen: observed, object, cause, fact, ..empty }
         }
     }

@@ -55,7 +55,7 @@ pub struct TextEdit {
 }
 
 impl TextEdit {
-    /// The changed text; none if it does not contain `from`.
+    /// Returns the edited text, or `None` if it does not contain `from`.
     pub(super) fn apply(&self, text: &str) -> Option<String> {
         if self.from.is_empty() {
             return Some(format!("{}\n{}\n", text.trim_end(), self.to));
@@ -164,7 +164,7 @@ impl GradingRun<'_> {
         Ok(plan.with_expectations(self.checks(exercise).into_iter().map(timed)))
     }
 
-    /// Puts the parts of the scenario that the edits change into the learner's plan.
+    /// Applies the case's scenario edits to the learner's plan.
     fn apply_edits(&self, exercise: &Exercise, plan: &mut Plan) -> Result<(), String> {
         if exercise.incident.is_some() {
             return Err(GradingMessage::EditsInIncident.text(exercise.lang).to_owned());
@@ -208,7 +208,7 @@ impl GradingRun<'_> {
     }
 }
 
-/// An expectation whose window is later by `span`.
+/// Shifts an expectation's time window later by `span`.
 fn shift_window(expectation: &Expectation, span: Span) -> Expectation {
     let mut expectation = expectation.clone();
     let (from, until) = match &mut expectation {

@@ -1,4 +1,4 @@
-//! Incidents: the journal of what a learner wrote to the cluster, and scripts of kubectl lines.
+//! Incident journals, which record a learner's writes to the cluster, and kubectl scripts.
 //!
 //! Both have one format. Invariant: it can express only requests to the API and the passing of time.
 
@@ -31,19 +31,19 @@ use super::ron_loader::RonLoader;
 pub const FILE: &str = "journal.txt";
 /// The virtual time that one typed command takes.
 pub const COMMAND_DURATION: Span = Span::secs(2);
-/// The clock stops here, because every verdict replays all of it.
+/// The time limit of an incident, because grading replays the whole run.
 pub const MAX_TIME: SimTime = SimTime::from_secs(4 * 3600);
 
 /// The timing of an incident.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct Incident {
-    /// When the learner gets the cluster.
+    /// The time at which the learner gets access to the cluster.
     pub opens: Duration,
-    /// How long the cluster is left alone after the learner has finished. Default: a minute.
+    /// The settling time after the learner has finished. Default: one minute.
     #[serde(default = "one_minute")]
     pub settle: Duration,
-    /// How long it is then observed. Default: a minute.
+    /// The observation time after settling. Default: one minute.
     #[serde(default = "one_minute")]
     pub watch: Duration,
 }
@@ -149,7 +149,7 @@ impl JournalParser<'_> {
             }
             None => format!("kubectl({args:?})"),
         };
-        // `-f` finds what the learner was given, and nothing else of the course.
+        // `-f` can read only the files provided to the learner.
         let read_provided = |name: &str| {
             let path = exercise.given.iter().find(|path| path.rsplit('/').next() == Some(name));
             path.and_then(|path| exercise.asset(path)).map(str::to_owned).ok_or(ReadError::NotFound)
@@ -165,7 +165,7 @@ impl JournalParser<'_> {
     }
 
     fn push(&mut self, action: Action, objects: Vec<crate::api::Object>) {
-        // The state at the opening is what the learner's changes are compared with.
+        // The learner's changes are compared with the state when the incident opened.
         let opening = self.exercise.incident.as_ref().map_or(SimTime::ZERO, Incident::opening);
         self.clock = self.clock.max(opening + Span::nanos(1));
         let (at, action) = (self.clock, Spanned::bare(action));

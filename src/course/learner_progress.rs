@@ -181,7 +181,7 @@ impl LearnerProgress {
         self.exercises.get(id).map_or(ExerciseState::New, |record| record.state)
     }
 
-    /// The text of the file.
+    /// Serializes the progress file.
     pub fn to_text(&self) -> String {
         // Writing to a String cannot fail; the results are dropped on purpose here.
         let mut out = format!("(\n    version: {VERSION},\n");
@@ -329,8 +329,12 @@ mod tests {
         let later = text
             .replace("hint: 0,", "hint: 0, mood: (good: [1, 2]),")
             .replace("version: 1,", "version: 1, school: \"ODTÜ\",");
-        let again = parse("p", &later).value.map(|parsed| parsed.to_text()).unwrap_or_default();
-        assert!(again.contains("mood: (good: [1, 2]),") && again.contains("school: \"ODTÜ\","));
+        let round_tripped =
+            parse("p", &later).value.map(|parsed| parsed.to_text()).unwrap_or_default();
+        assert!(
+            round_tripped.contains("mood: (good: [1, 2]),")
+                && round_tripped.contains("school: \"ODTÜ\",")
+        );
     }
 
     #[test]

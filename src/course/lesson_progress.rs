@@ -1,7 +1,7 @@
 //! The learner's progress in the lessons: position, predictions and quizzes.
 //!
-//! It is a file of its own, because release 0.1.0 would take its records for damaged exercises when
-//! it repairs a progress file.
+//! This is a separate file because the progress repair in release 0.1.0 would treat these records as corrupt
+//! exercises.
 
 use std::fmt::Write as _;
 
@@ -14,7 +14,7 @@ use super::ron_loader::RonLoader;
 /// The result of a prediction or question, ordered from worst to best.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AnswerOutcome {
-    /// A guess was made, and the chapter marks no option as right.
+    /// The learner answered a prediction that has no correct option.
     Made,
     /// Wrong.
     Wrong,
@@ -84,7 +84,7 @@ impl LessonProgress {
         }
         for (id, other) in &later.chapters {
             let chapter = self.of(id);
-            // Another program may have gone further in a chapter that `later` has left.
+            // Another process may have advanced further in a chapter that `later` has left.
             chapter.step =
                 if *id == later.last { other.step } else { chapter.step.max(other.step) };
             chapter.reached = chapter.reached.max(other.reached);
@@ -101,7 +101,7 @@ impl LessonProgress {
         }
     }
 
-    /// The text of the file.
+    /// Serializes the progress file.
     pub fn to_text(&self) -> String {
         fn format_map<T>(all: &OrderedMap<String, T>, value: impl Fn(&T) -> String) -> String {
             let pairs = all.iter().map(|(key, entry)| format!("{}: {}", quoted(key), value(entry)));
@@ -131,7 +131,7 @@ impl LessonProgress {
         out + "    },\n)\n"
     }
 
-    /// Reads the file; none if it is damaged or of another format version.
+    /// Parses the file. Returns `None` if it is corrupt or has another format version.
     pub fn parse(text: &str) -> Option<LessonProgress> {
         let mut reading = RonLoader::default();
         let file = reading.add("", text);

@@ -44,7 +44,7 @@ pub struct Lesson {
 pub enum LessonStep {
     /// Text to read.
     Read(Vec<TextBlock>),
-    /// A guess before a run.
+    /// A prediction made before a run.
     Predict(Prediction),
     /// Plays part of a run, then shows a passage.
     WatchStep(WatchStep),
@@ -75,7 +75,7 @@ pub struct WatchStep {
     pub scenario: String,
     /// The start time of the stage, if the segment is part of one.
     pub from: Option<SimTime>,
-    /// A bookmark or a time; none is the end of the run.
+    /// The bookmark or time to stop at. `None` means the end of the run.
     pub to: Option<String>,
     /// The text shown at the end of the segment.
     pub passage: Vec<TextBlock>,
@@ -89,25 +89,25 @@ pub struct CommandsStep {
     /// The scenario, and a bookmark or a time.
     pub moment: ScenarioBookmark,
     pub lines: Vec<String>,
-    /// The paragraph that introduces them.
+    /// The paragraph that introduces the commands.
     pub before: String,
-    /// The paragraphs that comment on their output.
+    /// The paragraphs that explain the commands' output.
     pub after: Vec<String>,
     /// The number of manifests that precede the commands in the chapter.
     pub manifests: usize,
 }
 
 impl Lesson {
-    /// The last manifest called `name` among the first `shown`, or else a later one.
-    pub fn manifest(&self, name: &str, shown: usize) -> Option<&str> {
+    /// The last manifest called `name` among the first `shown_count`, or else a later one.
+    pub fn manifest(&self, name: &str, shown_count: usize) -> Option<&str> {
         let name = name.strip_prefix("./").unwrap_or(name);
-        let (before, after) = self.manifests.split_at(shown.min(self.manifests.len()));
+        let (before, after) = self.manifests.split_at(shown_count.min(self.manifests.len()));
         let found = before.iter().rev().chain(after).find(|(file_name, _)| file_name == name);
         found.map(|(_, text)| text.as_str())
     }
 }
 
-/// The lesson of a chapter; none if there is no such chapter.
+/// Loads a chapter's lesson. Returns `None` for an unknown chapter.
 ///
 /// Errors: the chapter or its quiz cannot be parsed.
 pub fn load_lesson(id: &str, lang: Lang) -> Option<Result<Lesson, String>> {
@@ -124,7 +124,6 @@ pub fn load_lesson(id: &str, lang: Lang) -> Option<Result<Lesson, String>> {
     Some(Ok(lesson))
 }
 
-/// The names of a chapter's predictions.
 pub fn prediction_names(id: &str) -> Vec<String> {
     let text = source(id, Lang::Tr).map_or("", |(_, text, _)| text);
     let name =
@@ -236,8 +235,8 @@ impl LessonBuilder {
         self.lesson.steps.push(step);
     }
 
-    /// The question, the run with the passages of the first section about it, and the result.
-    /// Whatever else follows the question comes after these, so no answer precedes its run.
+    /// Adds the question, the run with the passages of its first section, and the result. Other content
+    /// follows these steps, so that no answer precedes its run.
     fn add_prediction(&mut self, pending: Prediction, rest: &mut Vec<ChapterPiece>) {
         self.push(LessonStep::Predict(pending.clone()));
         let ahead =

@@ -1,13 +1,13 @@
 //! The course: chapters, exercises and quizzes as data, and the grading of a learner's solutions.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `embedded_assets` | the embedded assets, and the learner's files that override them |
 //! | `ron_loader` | deserialization from RON, with the diagnostics of the scenario language |
 //! | `chapter`, `markdown_to_blocks` | a chapter: front matter, timed passages, plain text |
-//! | `chapter_pieces` `lesson_steps` | a chapter split at its directives; as the steps of the guided path |
-//! | `glossary` | the row of a term; the English term beside its first use |
-//! | `lesson_progress` | the learner's place in the lessons, predictions and quiz results |
+//! | `chapter_pieces` `lesson_steps` | splits a chapter at its directives and into lesson steps |
+//! | `glossary` | term lookup and English annotations |
+//! | `lesson_progress` | lesson position, predictions and quiz results |
 //! | `course_note_corrections` | corrections of the course notes |
 //! | `topic_to_run_table` | course topics and the runs that demonstrate them |
 //! | `quiz` | questions with known answers |
@@ -15,14 +15,14 @@
 //! | `exercise_translation` | the English translation of an exercise |
 //! | `scenario_translations` | English translations of the scenarios |
 //! | `learner_answers` | the learner's answers |
-//! | `grading` | the learner's file against its exercise: runs, sentences, causes |
+//! | `grading` | grades the learner's file |
 //! | `exercise_files` `incident_journal` | the learner's manifests on a hidden scenario; the journal of an incident |
-//! | `grading_runs` `grading_cases` `grading_texts` | the runs of one seed; how they vary; the grader's sentences |
+//! | `grading_runs` `grading_cases` `grading_texts` | grading runs, extra cases and grader messages |
 //! | `object_rules` `object_fields` `access_rules` | rules on the learner's objects, their fields and their permissions |
-//! | `built_in_rules` | the rules that every incident and exercise of manifests has |
-//! | `exercise_attempt` | one save: its verdict, and the runs to look at |
-//! | `learner_program` | a program of the learner's that takes part in a run |
-//! | `prediction_checks` | predictions beside outcomes |
+//! | `built_in_rules` | default rules for incidents and manifest exercises |
+//! | `exercise_attempt` | the verdict and runs of one attempt |
+//! | `learner_program` | runs an exercise with the learner's program |
+//! | `prediction_checks` | compares predictions with outcomes |
 //! | `common_mistakes` | detection of common mistakes |
 //! | `exercise_author_checks` `solution_variants` | exercise validation; near misses |
 //! | `learner_progress` | the learner's progress file |

@@ -7,7 +7,7 @@ use crate::kernel::OrderedMap;
 
 /// Kinds that only the control plane writes.
 const GENERATED_KINDS: [&str; 3] = ["Event", "Lease", "Endpoints"];
-/// Kinds that a controller writes, where they have an owner.
+/// Kinds that are controller-managed if they have an owner.
 const OWNED_KINDS: [&str; 5] = ["Pod", "ReplicaSet", "Job", "ControllerRevision", "EndpointSlice"];
 /// Fields managed by the API server, a controller or kubectl.
 const IGNORED_FIELDS: [&str; 12] = [

@@ -55,7 +55,7 @@ pub enum ObjectRule {
     Not(Box<ObjectRule>),
 }
 
-/// Fields of objects.
+/// Selects objects and fields.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Selection")]
 pub struct FieldSelection {
@@ -64,7 +64,7 @@ pub struct FieldSelection {
     paths: Vec<String>,
 }
 
-/// A field with a value.
+/// Requires a field to have a given value.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Has")]
 pub struct FieldRequirement {
@@ -82,7 +82,7 @@ pub struct FieldRequirement {
 /// The state against which rules are evaluated.
 #[derive(Debug)]
 pub(super) struct Evidence {
-    /// The objects of the start, or of the cluster when the incident opened.
+    /// The starter objects, or the cluster's objects when the incident opened.
     pub(super) before: Vec<ObjectFields>,
     /// The learner's objects, or those of the cluster at the end.
     pub(super) after: Vec<ObjectFields>,
@@ -121,8 +121,8 @@ impl ObjectRule {
             ObjectRule::May(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::MayOnly(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::Holds(predicate) => {
-                let (held, observed) = holds(predicate, run.seen()?);
-                (!held)
+                let (is_satisfied, observed) = holds(predicate, run.seen()?);
+                (!is_satisfied)
                     .then(|| crate::narration::observed_values::describe_observed(&observed, lang))
             }
             ObjectRule::All(rules) => rules.iter().find_map(|rule| rule.violation(evidence, lang)),
@@ -180,7 +180,7 @@ impl FieldSelection {
     fn find_change(&self, evidence: &Evidence, in_named: bool, lang: Lang) -> Option<String> {
         let mut selected =
             evidence.before.iter().filter(|object| object.matches(&self.of)).peekable();
-        // A misspelt name must not make a rule that always holds.
+        // A misspelled name must not make the rule pass trivially.
         if selected.peek().is_none() {
             return Some(GradingMessage::Missing.fill(lang, &[("object", &self.of)]));
         }
@@ -209,15 +209,15 @@ impl FieldSelection {
 
 impl FieldRequirement {
     fn violation(&self, objects: &[ObjectFields], lang: Lang) -> Option<String> {
-        let is_at_most = |low: &Value, high: &Value| {
+        let is_less_or_equal = |low: &Value, high: &Value| {
             parse_quantity(low).zip(parse_quantity(high)).is_some_and(|(low, high)| low <= high)
         };
         let fits = |value: &Value| {
             self.is.as_ref().is_none_or(|expected| expected == value)
-                && self.at_least.as_ref().is_none_or(|min| is_at_most(min, value))
-                && self.at_most.as_ref().is_none_or(|max| is_at_most(value, max))
+                && self.at_least.as_ref().is_none_or(|min| is_less_or_equal(min, value))
+                && self.at_most.as_ref().is_none_or(|max| is_less_or_equal(value, max))
         };
-        let has = |object: &&ObjectFields| {
+        let has_value = |object: &&ObjectFields| {
             object
                 .values
                 .iter()
@@ -230,7 +230,7 @@ impl FieldRequirement {
             None => (GradingMessage::Missing, self.of.clone()),
         };
         let args = [("object", object), ("path", self.path.clone())];
-        (!selected.iter().any(has)).then(|| key.fill(lang, &args))
+        (!selected.iter().any(has_value)).then(|| key.fill(lang, &args))
     }
 }
 

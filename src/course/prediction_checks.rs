@@ -64,7 +64,7 @@ fn grade_answer(
     (answer, truth): (&LearnerAnswer, &CorrectAnswer),
     lang: Lang,
 ) -> CheckResult {
-    let held = is_within_tolerance(answer, &truth.value, question.tolerance);
+    let is_correct = is_within_tolerance(answer, &truth.value, question.tolerance);
     let with_unit = |value: &LearnerAnswer| {
         let number = match value {
             LearnerAnswer::Number(number) => decimal(lang, &format_number(*number)),
@@ -77,7 +77,7 @@ fn grade_answer(
     CheckResult {
         name: question.name.clone(),
         demand: question.ask.clone(),
-        held,
+        held: is_correct,
         at: truth.at,
         // Show the value only once if both are equal.
         seen: match sides.0 == sides.1 {

@@ -155,11 +155,11 @@ mod tests {
             ("        ),\n        \"c-3\"", "        )),\n        \"c-3\"", &[]),
             ("    exercises: {", "<<<<<<< HEAD\n    exercises: {", &[]),
         ];
-        for (right, wrong, lost) in rows {
-            let broken = text.replacen(right, wrong, 1);
-            assert!(parse("p", &broken).value.is_none(), "{wrong}");
-            assert_eq!(states(&broken), states_without(lost), "{wrong}");
-            assert_eq!(recover("p", broken.as_bytes()).lost, lost, "{wrong}");
+        for (right, corrupted, lost) in rows {
+            let broken = text.replacen(right, corrupted, 1);
+            assert!(parse("p", &broken).value.is_none(), "{corrupted}");
+            assert_eq!(states(&broken), states_without(lost), "{corrupted}");
+            assert_eq!(recover("p", broken.as_bytes()).lost, lost, "{corrupted}");
         }
     }
 

@@ -19,7 +19,7 @@ pub struct Quiz {
     pub ask: String,
     /// The answer format.
     pub kind: QuizKind,
-    /// Why the right answer is right.
+    /// The explanation of the correct answer.
     pub why: String,
 }
 
@@ -136,11 +136,11 @@ impl Quiz {
         let QuizKind::Choice(choice) = &self.kind else { return Vec::new() };
         let chosen = answer.split(',').filter_map(|part| part.trim().parse::<usize>().ok());
         let chosen = chosen.filter_map(|number| choice.options.get(number.checked_sub(1)?));
-        let wrong = chosen.filter(|option| !option.right && !option.note.is_empty());
-        wrong.map(|option| option.note.as_str()).collect()
+        let wrong_options = chosen.filter(|option| !option.right && !option.note.is_empty());
+        wrong_options.map(|option| option.note.as_str()).collect()
     }
 
-    /// The right answer in words.
+    /// Formats the correct answer.
     pub fn solution(&self, lang: Lang) -> String {
         match &self.kind {
             QuizKind::Choice(choice) => {
@@ -163,7 +163,7 @@ pub fn parse(name: &str, text: &str) -> Loaded<Vec<Quiz>> {
 }
 
 /// The questions of a chapter, by the number at the beginning of its id.
-pub fn of_chapter(id: &str) -> Option<Loaded<Vec<Quiz>>> {
+pub fn chapter_quiz(id: &str) -> Option<Loaded<Vec<Quiz>>> {
     localized_quiz(id, Lang::Tr)
 }
 
@@ -221,9 +221,9 @@ mod tests {
         assert_eq!(loaded.diagnostics, []);
         let all = loaded.value.unwrap_or_default();
         let right = ["1", "Leke, tahliye", "46,5", "QUORUM"];
-        let wrong = ["2", "tahliye, leke", "40", "lider"];
-        for ((quiz, right), wrong) in all.iter().zip(right).zip(wrong) {
-            assert!(quiz.kind.is_right(right) && !quiz.kind.is_right(wrong), "{}", quiz.id);
+        let wrong_answers = ["2", "tahliye, leke", "40", "lider"];
+        for ((quiz, right), wrong_answer) in all.iter().zip(right).zip(wrong_answers) {
+            assert!(quiz.kind.is_right(right) && !quiz.kind.is_right(wrong_answer), "{}", quiz.id);
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::texts::diagnostics::unreadable_files as file_texts;
 
 use super::grading_texts::GradingMessage;
 
-/// How the steps that exercises ask for are written; shown after an error in their arguments.
+/// Syntax examples of the steps used in exercises, shown after an argument error.
 const STEP_EXAMPLES: [&str; 12] = [
     r#"partition([etcd(1)], [etcd(2), etcd(3)], for: "30s")"#,
     r#"slow_link(node("n1"), node("n2"), latency: "80ms")"#,

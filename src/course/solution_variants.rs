@@ -165,7 +165,7 @@ fn check_near_miss(
     ))
 }
 
-/// Why a solution does not pass, if it does not.
+/// Describes the solution's first failure, if any.
 fn first_failure(
     exercise: &Exercise,
     (submission, verdict): (&Submission, &GradeReport),

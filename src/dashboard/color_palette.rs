@@ -16,7 +16,7 @@ pub use crate::aliases::color_palette::*;
 pub enum Tint {
     /// Inactive elements, such as idle wires.
     Rest,
-    /// Labels.
+    /// Secondary text, such as labels.
     Quiet,
     /// Normal text.
     Text,

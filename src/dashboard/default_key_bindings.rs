@@ -91,7 +91,7 @@ pub enum Command {
     Edit,
     /// Resets the exercise.
     Again,
-    /// Shows the solution of an exercise that is done.
+    /// Shows the solution of a completed exercise.
     Solution,
     /// Skips the exercise.
     Skip,
@@ -99,7 +99,7 @@ pub enum Command {
     Lessons,
     /// Evaluates a predicate across many seeds.
     Seeds,
-    /// Writes the session as a scenario.
+    /// Saves the session as a scenario.
     Save,
     /// Switches to the next theme.
     Theme,
@@ -117,7 +117,7 @@ pub enum Command {
     Kubectl,
     /// Serves the timeline to API clients.
     Serve,
-    /// Closes the server.
+    /// Stops the server.
     StopServing,
     /// Shows the map's next layer.
     Layer,
@@ -155,7 +155,7 @@ const fn char_key(ch: char) -> KeyPress {
     KeyPress::letter(ch)
 }
 
-/// Every command but the views, in the order of the help page and of the key bar.
+/// The bindings of all commands except views, in help page and key bar order.
 #[rustfmt::skip]
 pub const BINDINGS: &[KeyBinding] = &[
     bind(Command::Play, &[char_key(' ')], words::PLAY, Some(words::PLAY_BAR)),

@@ -66,7 +66,7 @@ pub enum TaskItem {
     Seed(usize),
     /// The question with this name.
     Question(String),
-    /// Another exercise.
+    /// A link to another exercise.
     Exercise(String),
 }
 
@@ -392,10 +392,10 @@ impl TaskPanel<'_> {
     /// The hints revealed so far, and their total number.
     fn hint_blocks(&self) -> Vec<Block> {
         let total = self.exercise.hints.len();
-        let shown = usize::try_from(self.record.hint).unwrap_or(total).min(total);
-        let mut lines: Vec<Text> = hints(self.exercise, shown, self.words.lang);
-        if shown < total {
-            let args = [("rung", shown.to_string()), ("all", total.to_string())];
+        let revealed = usize::try_from(self.record.hint).unwrap_or(total).min(total);
+        let mut lines: Vec<Text> = hints(self.exercise, revealed, self.words.lang);
+        if revealed < total {
+            let args = [("rung", revealed.to_string()), ("all", total.to_string())];
             lines.push(Text::new(Role::Faint, self.words.fill(ExercisePanelText::HintHow, &args)));
         }
         let title = Text::new(Role::Title, ExercisePanelText::HintTitle.text(self.words.lang));
@@ -418,10 +418,10 @@ pub(super) fn is_diagnostic(error: &str) -> bool {
     error.trim_start().lines().next().is_some_and(|first| first.contains("]: "))
 }
 
-/// Formats the first `shown` hints.
-pub fn hints(exercise: &Exercise, shown: usize, lang: Lang) -> Vec<Text> {
+/// Formats the first `revealed` hints.
+pub fn hints(exercise: &Exercise, revealed: usize, lang: Lang) -> Vec<Text> {
     let total = exercise.hints.len().to_string();
-    let levels = exercise.hints.iter().take(shown).enumerate();
+    let levels = exercise.hints.iter().take(revealed).enumerate();
     levels
         .map(|(index, hint)| {
             let args =
@@ -491,8 +491,11 @@ mod tests {
 
     #[test]
     fn outcome_is_shown_only_after_a_correct_prediction() {
-        let wrong = render_task("14-a-dugum-zaman-cizgisi", "yanlis-hemen.ron");
-        assert!(wrong.contains("doğrusu daha büyük") && !wrong.contains("olan 48,"), "{wrong}");
+        let incorrect = render_task("14-a-dugum-zaman-cizgisi", "yanlis-hemen.ron");
+        assert!(
+            incorrect.contains("doğrusu daha büyük") && !incorrect.contains("olan 48,"),
+            "{incorrect}"
+        );
         let right = render_task("14-a-dugum-zaman-cizgisi", "solution.ron");
         assert!(right.contains("tahmin 48 s · olan 48,"), "{right}");
         let open = self::render_task("14-a-dugum-zaman-cizgisi", "start.ron");

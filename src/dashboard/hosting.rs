@@ -36,9 +36,8 @@ pub fn link_version() -> String {
     format!("{}-{engine}", env!("CARGO_PKG_VERSION"))
 }
 
-/// The learner's files.
+/// Storage for the learner's files.
 pub trait FileStore {
-    /// Why a write failed.
     type Error;
 
     /// Read access to the files.
@@ -75,7 +74,7 @@ pub fn create_exercise_files<S: FileStore>(
     files.try_for_each(|(name, text)| store.create(&name, &text))
 }
 
-/// Renames the learner's files of an exercise, and returns their new names as a list.
+/// Renames the learner's exercise files and returns the backup names.
 ///
 /// Errors: the first rename that failed.
 pub fn back_up_learner_files<S: FileStore>(
@@ -119,8 +118,8 @@ pub fn record_revision(
     }
 }
 
-/// Grades the learner's files on the first seed. Also returns the work, if further seeds are to be
-/// played with [`grade_seed`]. `saved` makes it count as an attempt.
+/// Grades the learner's files on the first seed. Also returns the submission if more seeds should be run with
+/// [`grade_seed`]. Counts as an attempt if `saved` is set.
 pub fn grade(
     exercise: &Exercise,
     disk: &dyn Sources,
@@ -140,7 +139,7 @@ pub fn grade(
     }
 }
 
-/// Grades the learner's work on a further seed.
+/// Grades a submission on an additional seed.
 pub fn grade_seed(exercise: &Exercise, work: &Submission, seed: u64, lang: Lang) -> GradingUpdate {
     grade_with_seed(exercise, work, seed, lang).map_or_else(
         |error| invalid_exercise_update(error, lang),
@@ -157,7 +156,7 @@ pub fn with_answer(app: &App, text: &str, (name, value): (&str, &str)) -> Option
     with_field(text, &[app.question_in(name, text)], value).filter(|text| is_valid_ron(text))
 }
 
-/// Merges this program's record of one exercise into the stored progress.
+/// Merges the in-memory record of one exercise into the stored progress.
 pub fn merge_record(stored: &mut LearnerProgress, progress: &LearnerProgress, id: &str) {
     // The file was deleted or moved, so restore all records from memory.
     if *stored == LearnerProgress::default() {
@@ -200,7 +199,6 @@ pub fn click(app: &mut App, hits: &[Hit], (column, row): (u16, u16), is_drag: bo
     true
 }
 
-/// The ids of all chapters, in their order.
 pub fn chapter_ids() -> Vec<String> {
     let id = |path: &String| Some(path.strip_prefix("book/src/")?.strip_suffix(".md")?.to_owned());
     embedded_assets::chapters().iter().filter_map(id).collect()

@@ -26,7 +26,7 @@ use super::effective_keymap::{Keymap, view_for_key};
 use super::key_press::{Key, KeyPress, key_names, parse_key};
 use super::views::VIEWS;
 
-/// The version of the file that this program reads.
+/// The supported file format version.
 pub const VERSION: u32 = 1;
 
 /// Every prompt needs these keys, so they cannot be rebound.
@@ -43,7 +43,8 @@ const RESERVED_CTRL_KEYS: &[char] = &['c', 'z', 'i', 'm'];
 
 /// The serialized form of the file.
 #[derive(Deserialize)]
-struct File {
+#[serde(rename = "File")]
+struct BindingsFile {
     #[serde(default = "first_version")]
     version: Spanned<u32>,
     #[serde(default)]
@@ -63,7 +64,7 @@ pub fn parse(name: &str, text: &str) -> Loaded<Keymap> {
         && let Some(tree) = ron::read(file, id, &mut parser.diagnostics)
     {
         let mut cx = DeserializeContext::new(file, id);
-        let parsed: Option<File> = deserializer::read(&tree, "keys", &mut cx);
+        let parsed: Option<BindingsFile> = deserializer::read(&tree, "keys", &mut cx);
         parser.check_file(&tree, parsed, std::mem::take(&mut cx.found));
     }
     let has_errors = parser.diagnostics.has_errors();
@@ -97,7 +98,7 @@ impl BindingsParser {
         SourceLocation { file: self.id, span }
     }
 
-    fn check_file(&mut self, tree: &SyntaxNode, parsed: Option<File>, shape: Diagnostics) {
+    fn check_file(&mut self, tree: &SyntaxNode, parsed: Option<BindingsFile>, shape: Diagnostics) {
         if let Some(later) = NewerFormatVersion::from_tree(tree, VERSION) {
             return self.report(later.error(&codes::KEYS_VERSION, self.id));
         }

@@ -203,7 +203,7 @@ fn single_char(mut chars: impl Iterator<Item = char>) -> Option<char> {
 
 /// Parses space-separated keys: `5 f`, `g 60s enter`, `shift+right`, `ctrl+p`.
 ///
-/// A word that names no key is typed letter by letter.
+/// A word that is not a key name is typed as text.
 pub fn parse_key_sequence(line: &str) -> Vec<KeyPress> {
     line.split_whitespace().flat_map(parse_key_or_text).collect()
 }

@@ -2,7 +2,7 @@
 
 use super::page_model::Text;
 
-/// The guided path's part of a screen.
+/// The lesson text and progress shown on the guided path.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct LessonCard {
@@ -10,7 +10,7 @@ pub struct LessonCard {
     pub chapter: String,
     /// The chapter's title.
     pub title: String,
-    /// The kinds of steps that the chapter has; the current one is marked.
+    /// The chapter's step kinds, each with a flag that is true for the current one.
     pub parts: Vec<(String, bool)>,
     /// The step number and total, such as `4/31`.
     pub count: String,
@@ -30,7 +30,7 @@ pub struct LessonCard {
 pub enum CardPlacement {
     /// Full screen.
     Page,
-    /// Below a run.
+    /// Below the simulation view.
     Below,
     /// Hidden, because an exercise or the kubectl prompt fills the screen.
     Nowhere,
@@ -75,7 +75,7 @@ impl Paragraph {
 }
 
 impl LessonCard {
-    /// The visible text in whole paragraphs.
+    /// Returns the visible rows joined into paragraphs.
     pub fn paragraphs(&self) -> Vec<String> {
         let join_rows = |rows: &[LessonRow]| {
             let mut parts = rows.iter().map(|row| row.text.letters());

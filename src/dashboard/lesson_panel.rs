@@ -26,7 +26,7 @@ const MAX_TITLE_CHARS: usize = 26;
 pub struct LessonPanel<'r> {
     /// The chapter to show.
     pub lesson: &'r Chapter,
-    /// The short name of the scenario that is played.
+    /// The short name of the current scenario.
     pub scenario: &'r str,
     /// The bookmarks in the scenario's plan.
     pub bookmarks: &'r [Bookmark],
@@ -173,7 +173,7 @@ impl<'r> LessonPanel<'r> {
             };
             passages.push(plain(message));
         }
-        // A narrow panel would cut the whole title, so the text begins with it.
+        // Repeat the full title in the text, because a narrow panel truncates it.
         let full_title = self.lesson.head.name(lang);
         let short =
             full_title.split(':').next().filter(|short| short.chars().count() <= MAX_TITLE_CHARS);
@@ -231,28 +231,29 @@ impl<'r> LessonPanel<'r> {
         mut blocks: Vec<ProseBlock>,
     ) -> Vec<Text> {
         let lang = self.words.lang;
-        let (at, then) = (self.bookmark_time(name), mark_time(original, name));
+        let (at, original_at) = (self.bookmark_time(name), mark_time(original, name));
         let mut lines = Vec::new();
-        if let Some((then, at)) = then.zip(at) {
+        if let Some((original_at, at)) = original_at.zip(at) {
             let args = [
-                ("then", number_format::timestamp(lang, then)),
+                ("then", number_format::timestamp(lang, original_at)),
                 ("at", number_format::timestamp(lang, at)),
             ];
             lines.push(Text::new(Role::Strong, DashboardText::BranchMoment.fill(lang, &args)));
-            let before =
-                LessonPanel { marks: original, ..*self }.time_since_previous_bookmark(name, then);
-            if let Some(((since, elapsed), (_, took))) =
+            let before = LessonPanel { marks: original, ..*self }
+                .time_since_previous_bookmark(name, original_at);
+            if let Some(((since, elapsed), (_, original_elapsed))) =
                 self.time_since_previous_bookmark(name, at).zip(before)
             {
-                let [elapsed, took] = [elapsed, took].map(|span| number_format::span(lang, span));
-                let args = [("since", since), ("came", &elapsed), ("took", &took)];
+                let [elapsed, original_elapsed] =
+                    [elapsed, original_elapsed].map(|span| number_format::span(lang, span));
+                let args = [("since", since), ("came", &elapsed), ("took", &original_elapsed)];
                 lines.push(Text::plain(DashboardText::BranchTook.fill(lang, &args)));
             }
         }
         let bookmark = self.bookmarks.iter().find(|bookmark| bookmark.name.value == name);
-        let is_same_time = then
-            .zip(at)
-            .is_some_and(|(then, at)| then.max(at).since(then.min(at)) < TIME_TOLERANCE);
+        let is_same_time = original_at.zip(at).is_some_and(|(original_at, at)| {
+            original_at.max(at).since(original_at.min(at)) < TIME_TOLERANCE
+        });
         let still_applies =
             is_same_time && bookmark.is_some_and(|bookmark| bookmark.first.is_some());
         if let Some(bookmark) =
@@ -373,7 +374,7 @@ fn passage_target_and_label(
     }
 }
 
-/// Blocks of text as lines that a renderer wraps.
+/// Converts prose blocks to unwrapped lines.
 pub fn paragraphs(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec<Text> {
     let mut lines = Vec::new();
     for block in blocks {

@@ -11,27 +11,27 @@
 //! as spans, and writes are returned as effects. The same dashboard therefore runs in a terminal, in tests,
 //! for the book's figures and in a browser.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `page_model` `selectable_lines` | pages: text with roles, tables, maps, lanes, chains, series; their lines |
-//! | `picture` | the cluster, an election or a chart as a picture |
+//! | `page_model` `selectable_lines` | page content and selectable lines |
+//! | `picture` | models of the cluster map, elections and charts |
 //! | `flow_diagram_model` | flow diagrams: an API call, a request, a work queue |
 //! | `autoscaling` | an autoscaler's decisions, and the load behind them |
 //! | `notable_facts` | selection of important facts |
 //! | `view_context` | the input of a view |
-//! | `views` | the views, one file each, and their list |
-//! | `lesson_panel` | the lesson's passages at a moment |
-//! | `lesson_card` `lesson_prose` | the guided path's part of a screen; a chapter's text as its paragraphs |
-//! | `exercise_panel` | an exercise: its task, the verdict on the last save, the hints so far |
+//! | `views` | the views and their registry |
+//! | `lesson_panel` | the lesson text for the current time |
+//! | `lesson_card` `lesson_prose` | the guided path's view model and paragraph formatting |
+//! | `exercise_panel` | an exercise's task, latest verdict and hints |
 //! | `key_press` `default_key_bindings` | terminal-independent key presses; the table of default bindings |
 //! | `effective_keymap` `key_bindings_parser` | the effective keymap; the user's key bindings file |
-//! | `app` | the state, and its updates on key presses and elapsed time |
-//! | `hosting` | what the terminal and the browser do alike with effects |
+//! | `app` | application state and event handling |
+//! | `hosting` | effect handling shared by the terminal and the browser |
 //! | `screen_model` | the semantic model of a whole screen |
 //! | `theme` `color_palette` | the styles of text roles; the colours of the picture |
 //! | `cells` | renders a screen into terminal cells |
-//! | `screen_reader` `plain_text_renderer` | a page, and a screen, as sentences |
-//! | `screen_export` | a screen as text, with ANSI colours, as SVG |
+//! | `screen_reader` `plain_text_renderer` | plain-text descriptions of pages and screens |
+//! | `screen_export` | export to text, ANSI and SVG |
 //!
 //! Layer: 7
 //! Imports: hosts, controllers, kernel, api, lab, observe, texts, narration, cluster, raft, wire, course, scenario, runtime, traffic, etcd

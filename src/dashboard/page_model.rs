@@ -22,11 +22,11 @@ pub enum Role {
     /// Ordinary text.
     #[default]
     Plain,
-    /// Less important.
+    /// De-emphasized text.
     Faint,
-    /// Important.
+    /// Emphasized text.
     Strong,
-    /// A heading, a view's name.
+    /// A heading or view name.
     Title,
     /// A key to press.
     Key,
@@ -91,7 +91,7 @@ impl Role {
 /// A run of text with a single role.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TextSegment {
-    /// The text; no line breaks.
+    /// The text, without line breaks.
     pub text: String,
     /// The role that determines the style.
     pub role: Role,
@@ -102,12 +102,12 @@ pub struct TextSegment {
 pub struct Text(pub Vec<TextSegment>);
 
 impl Text {
-    /// Ordinary text.
+    /// Creates unstyled text.
     pub fn plain(text: impl Into<String>) -> Self {
         Text::new(Role::Plain, text)
     }
 
-    /// Text of one role.
+    /// Creates text with a single role.
     pub fn new(role: Role, text: impl Into<String>) -> Self {
         Text(vec![TextSegment { text: text.into(), role }])
     }
@@ -166,19 +166,19 @@ pub enum Block {
     Heading(Text),
     /// Paragraphs, which the renderer wraps.
     Prose(Vec<Text>),
-    /// Names and values.
+    /// A list of key-value pairs.
     Pairs(Vec<(String, Text)>),
-    /// Rows with columns.
+    /// A table.
     Table(Table),
-    /// Machines as boxes with bars and cells.
+    /// A map of machines with their resource usage and pods.
     Map(MachineMap),
-    /// The cluster or an election as a picture; it fills its panel.
+    /// A picture that fills the panel.
     Picture(Picture),
     /// A flow diagram with a caption, above the other lines of a page.
     Diagram(Diagram),
-    /// Lanes with arrows between them, time from top to bottom.
+    /// A sequence diagram.
     Lanes(Lanes),
-    /// Quantities over time.
+    /// Time series drawn as sparklines.
     Series(Vec<Sparkline>),
     /// A causal chain, from the effect back to its causes.
     Chain(Vec<ChainLink>),
@@ -195,7 +195,7 @@ pub struct PassageView {
     pub at: String,
     /// Whether this is the passage for the cursor's time.
     pub now: bool,
-    /// The paragraphs; a renderer wraps them.
+    /// The unwrapped paragraphs.
     pub lines: Vec<Text>,
 }
 
@@ -205,11 +205,11 @@ pub enum SizeTier {
     /// 60×16 or smaller: essential content only, without borders.
     #[default]
     Small,
-    /// 80×24, the reference.
+    /// 80×24: the standard size.
     Normal,
     /// 120×36: two panels and a sidebar.
     Wide,
-    /// 160×45 and more: three panels.
+    /// 160×45 or larger: three panels.
     Huge,
 }
 
@@ -239,7 +239,7 @@ pub struct PageRow {
     pub now: bool,
 }
 
-/// Rows with columns.
+/// A table on a page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
     /// The column definitions.
@@ -276,7 +276,7 @@ pub struct Cell {
     pub word: String,
 }
 
-/// A machine as a box.
+/// A box that represents a machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MachineBox {
     /// The item that the box refers to.
@@ -307,7 +307,7 @@ pub struct MachineGroup {
     pub machines: Vec<MachineBox>,
 }
 
-/// Lanes with arrows between them, time from top to bottom.
+/// A sequence diagram, with time running from top to bottom.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lanes {
     /// The lanes' names, from left to right.
@@ -337,7 +337,7 @@ pub struct LaneArrow {
     pub lit: bool,
 }
 
-/// A quantity over time.
+/// A small inline chart of a time series.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sparkline {
     /// The name of the series, such as `istenen` or `olan`.

@@ -17,7 +17,7 @@ use super::selectable_lines::LineSelection;
 #[doc(hidden)]
 pub use crate::aliases::plain_text_renderer::*;
 
-/// The sentences of a screen.
+/// Describes a screen as a list of sentences.
 pub fn sentences(screen: &Screen) -> Vec<String> {
     collect_sentences(screen)
         .into_iter()
@@ -37,7 +37,8 @@ pub fn numbered_sentences(screen: &Screen) -> Vec<String> {
     let lines = collect_sentences(screen).into_iter().enumerate();
     lines
         .map(|(index, sentence)| {
-            let is_selected = sentence.stop.is_some() && sentence.stop.as_ref() == selected;
+            let is_selected =
+                sentence.selection.is_some() && sentence.selection.as_ref() == selected;
             let marker = if is_selected {
                 format!("{}: ", DashboardText::SpokenHere.text(screen.lang))
             } else {
@@ -67,18 +68,18 @@ pub fn keys(screen: &Screen) -> String {
 pub fn sentence_target(screen: &Screen, number: usize) -> Option<(Focus, LineSelection)> {
     let lines = collect_sentences(screen);
     let sentence = lines.get(number.checked_sub(1)?)?;
-    sentence.stop.clone().map(|stop| (sentence.focus, stop))
+    sentence.selection.clone().map(|selection| (sentence.focus, selection))
 }
 
 struct ScreenSentence {
     text: String,
     focus: Focus,
-    stop: Option<LineSelection>,
+    selection: Option<LineSelection>,
 }
 
 fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
     let lang = screen.lang;
-    let plain = |text: String| ScreenSentence { text, focus: Focus::Main, stop: None };
+    let plain = |text: String| ScreenSentence { text, focus: Focus::Main, selection: None };
     let card = screen.lesson.as_ref();
     let is_page = card.is_some_and(|card| card.place == CardPlacement::Page);
     let mut lines: Vec<ScreenSentence> =
@@ -86,7 +87,11 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
     lines.extend((!is_page).then(|| plain(collapse_whitespace(&screen.top.letters()))));
     lines.extend(screen.notice.iter().map(|notice| plain(collapse_whitespace(&notice.letters()))));
     let in_panel = |focus: Focus| {
-        move |SpokenLine { text, stop }: SpokenLine| ScreenSentence { text, focus, stop }
+        move |SpokenLine { text, stop: selection }: SpokenLine| ScreenSentence {
+            text,
+            focus,
+            selection,
+        }
     };
     if let Some(overlay) = &screen.overlay {
         lines.push(plain(format!("{}:", overlay.title)));
@@ -165,7 +170,6 @@ fn timeline_sentences(screen: &Screen) -> Vec<String> {
     lines
 }
 
-/// The step indicator as a sentence.
 fn describe_step(card: &LessonCard, lang: Lang) -> String {
     let part = card.parts.iter().find(|(_, is_current)| *is_current).map_or("", |(name, _)| name);
     let title = format!("{}: {}", card.chapter, card.title);

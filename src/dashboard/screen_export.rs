@@ -89,7 +89,7 @@ pub fn svg(screen: &Screen, theme: &Theme) -> String {
     render_svg(&buffer, &opening, &head)
 }
 
-/// The former form of [`svg`] for use inside a page, titled by the element `id`.
+/// The legacy inline variant of [`svg`]. `id` is the ID of its title element.
 #[doc(hidden)]
 pub fn svg_inline(screen: &Screen, theme: &Theme, id: &str, title: &str) -> String {
     let (id, title) = (escape_xml(id), escape_xml(title));

@@ -72,7 +72,7 @@ pub struct Screen {
     pub notice: Option<Text>,
     /// The kubectl prompt, while it is open.
     pub console: Option<Console>,
-    /// The step of the guided path, while the learner is on it.
+    /// The current lesson step, if the guided path is active.
     pub lesson: Option<super::lesson_card::LessonCard>,
 }
 
@@ -84,7 +84,7 @@ pub struct Console {
     pub title: String,
     /// The visible rows of the output.
     pub rows: Vec<Text>,
-    /// The latest command and all its output, in whole lines.
+    /// The latest command and its full output, unwrapped.
     pub latest: Vec<String>,
     /// The input line before and after the cursor.
     pub input: (String, String),
@@ -94,11 +94,11 @@ pub struct Console {
     pub status: Option<String>,
 }
 
-/// The rows of the kubectl prompt on a screen of `rows`, and whether the panels stay above it.
+/// Returns the height of the kubectl prompt, and whether the panels fit above it.
 pub(super) fn console_rows(rows: u16) -> (u16, bool) {
-    // The whole picture of a cluster, and the key bar.
+    // The height of the cluster picture and the key bar.
     const PICTURE_ROWS: u16 = 22;
-    // The headline, the timeline and the key bar.
+    // The height of the headline, the timeline and the key bar.
     const CHROME_ROWS: u16 = 5;
     const MIN_ROWS: u16 = 8;
     match rows.saturating_sub(PICTURE_ROWS) {
@@ -231,7 +231,7 @@ pub struct OverlayView {
     pub title: String,
     /// The label and contents of the input line.
     pub input: Option<(String, String)>,
-    /// The list or the text.
+    /// The content of the dialog.
     pub page: Page,
     /// The selected line.
     pub chosen: Option<LineSelection>,
@@ -252,7 +252,7 @@ pub fn tier((columns, rows): (u16, u16)) -> SizeTier {
     }
 }
 
-/// How many panels a screen of this tier shows.
+/// The number of panels shown at this size tier.
 pub fn panel_count(tier: SizeTier) -> usize {
     match tier {
         SizeTier::Small | SizeTier::Normal => 1,

@@ -25,7 +25,7 @@ pub struct SpokenLine {
     pub stop: Option<LineSelection>,
 }
 
-/// A page as sentences, from top to bottom; not numbered.
+/// Describes a page as unnumbered sentences, from top to bottom.
 pub fn describe_page(page: &Page, lang: Lang) -> Vec<String> {
     describe_page_with_targets(page, lang).into_iter().map(|line| line.text).collect()
 }

@@ -18,7 +18,7 @@ pub enum LineSelection {
 }
 
 impl LineSelection {
-    /// The object, fact or process that the line shows; running text shows none.
+    /// The object, fact or process that the line shows, or `None` for prose.
     pub fn target(&self) -> Option<&Target> {
         match self {
             LineSelection::On(target) => Some(target),

@@ -1,4 +1,4 @@
-//! The input of a view: the world at the cursor, and the user's selection.
+//! The input of a view: the simulation state at the cursor and the user's selection.
 
 use crate::lab::Run;
 use crate::observe::{Fact, FactKind, Observation};
@@ -13,7 +13,7 @@ pub use crate::aliases::view_context::*;
 /// The read-only input of a view.
 #[derive(Clone, Copy, Debug)]
 pub struct ViewContext<'a> {
-    /// The run at the cursor: its plan, its actors.
+    /// The state of the run at the cursor.
     pub run: &'a Run,
     /// The observation up to the cursor.
     pub seen: &'a Observation,
@@ -44,7 +44,7 @@ impl ViewContext<'_> {
     }
 }
 
-/// A filter of lines: words that must (or, with `!`, must not) be in them.
+/// A line filter made of required words and `!`-prefixed excluded words.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TextFilter {
     /// The user's input. An empty filter matches everything.
@@ -59,8 +59,7 @@ impl TextFilter {
 
     /// Whether `line` matches the filter.
     ///
-    /// All words must be found, in any order; `!word` must not be found. Case and Turkish letters
-    /// do not matter.
+    /// All words must match, in any order, and no `!word` may match. Ignores case and Turkish diacritics.
     pub fn lets_through(&self, line: &str) -> bool {
         let line = fold(line);
         self.text.split_whitespace().all(|word| match word.strip_prefix('!') {

@@ -750,3 +750,13 @@ pub(crate) mod wire_stats_summary {
         ResourceStats as Share,
     };
 }
+
+pub(crate) mod wire_etcd_restore_losses {
+    pub use crate::wire::etcd_restore_losses::{
+        RevertedChanges as Forgotten, RevertedObject as Lost,
+    };
+}
+
+pub(crate) mod wire_gateway_routing_table {
+    pub use crate::wire::gateway_routing_table::RouteDecision as Course;
+}

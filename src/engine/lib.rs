@@ -1,6 +1,6 @@
 //! Layers 0 to 4 of the architecture: the engine, the cluster's components and their messages.
 //!
-//! Nothing here knows of files, terminals, scenarios or people. All layers are described in
+//! These layers do not depend on files, terminals, scenarios or user interaction. All layers are described in
 //! `book/manual/architecture.md`.
 
 mod aliases;

@@ -16,12 +16,11 @@ const NARROW_WIDTH: i32 = 330;
 
 pub(super) type Point = (i32, i32);
 
-/// A count as a number of pixels or rows.
 pub(super) fn to_i32(count: impl TryInto<i32>) -> i32 {
     count.try_into().unwrap_or(i32::MAX).min(100_000)
 }
 
-/// The share `part / whole` of `length`.
+/// Returns `length * part / total`.
 pub(super) fn scale_length(length: i32, part: u64, total: u64) -> i32 {
     let length = u128::from(length.unsigned_abs());
     to_i32(length * u128::from(part.min(total)) / u128::from(total.max(1)))
@@ -57,9 +56,9 @@ impl Rect {
         Rect { y, h, ..self }
     }
 
-    /// Narrower by `by` on both sides.
-    pub(super) const fn inset(self, by: i32) -> Rect {
-        Rect { x: self.x + by, w: self.w - 2 * by, ..self }
+    /// Shrinks the rectangle by `margin` on the left and right.
+    pub(super) const fn inset(self, margin: i32) -> Rect {
+        Rect { x: self.x + margin, w: self.w - 2 * margin, ..self }
     }
 
     /// Equal columns with a gap between them.
@@ -112,7 +111,6 @@ pub(super) struct SvgCanvas {
     pub(super) page: Rect,
     pub(super) reserved_height: i32,
     pub(super) toggles: Vec<FaultToggle>,
-    /// The reader's steps up to now.
     pub(super) applied_steps: Vec<String>,
 }
 

@@ -149,7 +149,7 @@ impl DistributionChart {
     }
 }
 
-/// The nearest whole number, without a cast that truncates.
+/// Rounds without a truncating cast.
 fn round_to_i32(value: f64) -> i32 {
     format!("{:.0}", value.round()).parse().unwrap_or(0)
 }

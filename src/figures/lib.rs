@@ -1,18 +1,18 @@
-//! The book's live figures: the dashboard's models drawn as SVG, and what a reader can break in them.
+//! The book's interactive figures: SVG renderings of the dashboard's models, with fault injection.
 //!
 //! A figure is a pure function of a scenario, the reader's actions and a time. The same code draws the static
 //! image at build time and later frames in the browser.
 //!
 //! To add a kind: write its file with a `KIND`, and add it to `KINDS`.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `spec` | what a figure shows, as its page carries it |
-//! | `player` | the run behind a figure, with the reader's actions; its frames |
+//! | `spec` | the figure specification embedded in a page |
+//! | `player` | runs the scenario with the reader's actions and renders frames |
 //! | `requests` | the JSON interface for the browser |
-//! | `fault_controls` | what can be broken and repaired, as steps of a scenario |
+//! | `fault_controls` | fault toggles, as scenario steps |
 //! | `canvas` `text_fit` | SVG elements; fitting text into boxes |
-//! | `parts` `machines` | what several kinds draw: processes, pods and requests; nodes and their links |
+//! | `parts` `machines` | shared drawing code: processes, pods and requests; nodes and their links |
 //! | `map` `map_chains` | the cluster map; its layers for Services, configuration and volumes |
 //! | `architecture` `runtime` `store` | the components; a node's runtime stack; etcd's keys |
 //! | `raft` `chart` `request` | an election and the logs; an autoscaler; a request's three checks |

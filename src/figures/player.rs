@@ -57,7 +57,7 @@ pub struct FigureFrame {
     pub toggles: Vec<FaultToggle>,
     /// The value of [`RenderOptions::reserved_height`] for the next frame.
     pub reserved_height: i32,
-    /// The fragment of the dashboard's address that opens this moment.
+    /// The URL fragment that opens the dashboard at this time.
     pub link: String,
     /// The reader's actions so far, which the page adds to the link.
     pub steps: Vec<String>,

@@ -1,4 +1,4 @@
-//! A request on its way through authentication, authorization and admission to etcd.
+//! Draws a request's path through authentication, authorization and admission to etcd.
 
 use crate::dashboard::flow_diagram_model::{FlowStage, StageOutcome};
 use crate::dashboard::picture::Headline;
@@ -50,7 +50,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
     canvas.line("road", start, end);
     canvas.close_group();
     for (step, (rect, point)) in diagram.stations.iter().zip(&layout) {
-        stage(canvas, step, *rect, *point);
+        draw_stage(canvas, step, *rect, *point);
     }
     let halt = if canvas.narrow { (end.0, end.1 - 36) } else { (end.0 - 42, end.1) };
     canvas.open_animated_group(
@@ -83,7 +83,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
 }
 
 /// Clicking one of the three checks triggers the switch with the same name, if there is one.
-fn stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Point) {
+fn draw_stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Point) {
     let lang = canvas.lang;
     let checks = [
         (AccessControlFlowText::Who.text(lang), "authentication", W::Authentication),

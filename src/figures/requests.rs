@@ -1,4 +1,4 @@
-//! The JSON interface through which a page plays its figures.
+//! The JSON interface that pages use to render figures.
 //!
 //! A request carries a figure's whole state, so responses never depend on earlier requests; cached runs only
 //! speed them up. Requests are untrusted.
@@ -45,7 +45,7 @@ struct FrameRequest {
 }
 
 impl Figures {
-    /// Draws a frame. The answer is `{"error": text}` when the request is wrong.
+    /// Renders a frame. Returns `{"error": text}` for an invalid request.
     pub fn handle(&mut self, request: &Value) -> Value {
         let lang = if request["lang"] == "en" { Lang::En } else { Lang::Tr };
         let malformed = |error| FigureError::Request.fill(lang, &[("why", format!("{error}"))]);

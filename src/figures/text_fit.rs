@@ -23,7 +23,7 @@ pub(super) fn text_width(text: &str, is_bold: bool) -> i32 {
     sum * FONT_SIZE / if is_bold { 875 } else { 1_000 } + 1
 }
 
-/// The text, or as much of it as fits with an ellipsis.
+/// Truncates text with an ellipsis to fit `max_width`.
 pub(super) fn truncate_text(text: &str, max_width: i32, is_bold: bool) -> String {
     if text_width(text, is_bold) <= max_width {
         return text.to_owned();
@@ -38,7 +38,7 @@ pub(super) fn truncate_text(text: &str, max_width: i32, is_bold: bool) -> String
     prefix + "…"
 }
 
-/// The lines of a text. They break at blanks, after `/` and `-`, and inside `CamelCase`.
+/// Wraps text at spaces, after `/` and `-`, and inside `CamelCase`.
 pub(super) fn wrap_text(text: &str, max_width: i32) -> Vec<String> {
     let (mut pieces, mut last) = (Vec::<String>::new(), ' ');
     for ch in text.chars() {

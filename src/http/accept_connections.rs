@@ -128,10 +128,10 @@ impl AsyncWrite for Socket {
         cx: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        let written = Pin::new(&mut self.stream).poll_write(cx, bytes);
-        if written.is_ready() {
+        let result = Pin::new(&mut self.stream).poll_write(cx, bytes);
+        if result.is_ready() {
             self.stalled = None;
-            return written;
+            return result;
         }
         let deadline = self.stalled.get_or_insert_with(|| Box::pin(sleep(server_limits::STALL)));
         ready!(deadline.as_mut().poll(cx));

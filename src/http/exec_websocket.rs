@@ -36,7 +36,7 @@ const STATUS: u8 = 3;
 /// SPDY is rejected only here, after the API has answered: when a WebSocket upgrade fails, kubectl
 /// tries SPDY and prints that second error, which must still be the API's own.
 ///
-/// Errors: the 400 for a request that is no WebSocket upgrade with a known subprotocol.
+/// Errors: 400 unless the request is a WebSocket upgrade with a known subprotocol.
 pub(crate) fn upgrade(
     head: &mut http::request::Parts,
     result: &[u8],

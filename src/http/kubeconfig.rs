@@ -14,7 +14,6 @@ const NAME: &str = "prova";
 /// The connection details and credentials for a server.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Kubeconfig {
-    /// The URL of the server.
     pub server: String,
     /// The control port's URL, which serves the clock even while the API server is down.
     pub clock: String,

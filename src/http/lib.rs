@@ -3,7 +3,7 @@
 //! One background thread does all network I/O. The thread that owns the simulation takes
 //! [`ServerEvent`]s from a [`HttpServer`] and answers by request number; none of its calls waits for a client.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `server` | the interface to the owner: events, responses and streams |
 //! | `listening_port` | a port that closes while the API server is down |
@@ -13,7 +13,7 @@
 //! | `exec_websocket` | the WebSocket protocol of `pods/exec` |
 //! | `tls_certificates` `bearer_tokens` | the certificate authority; bearer tokens and signatures |
 //! | `kubeconfig` `loopback_client` | the file that clients read; a blocking client |
-//! | `server_limits` | every bound |
+//! | `server_limits` | all server limits |
 //!
 //! Invariant: no secret leaves this package in a request, so none reaches a saved session.
 

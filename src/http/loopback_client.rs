@@ -21,7 +21,7 @@ const MAX_RESPONSE_BYTES: u64 = 1 << 30;
 pub struct LoopbackClient {
     address: SocketAddr,
     tls: Arc<ClientConfig>,
-    /// The bearer token, at first the administrator's; empty for none.
+    /// The bearer token; empty for none. Defaults to the administrator's.
     pub token: String,
     /// The read and write timeout.
     pub timeout: Option<Duration>,

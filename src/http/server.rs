@@ -35,7 +35,7 @@ pub enum ServerEvent {
 
 /// A server on 127.0.0.1. Dropping it closes its ports and every connection.
 ///
-/// Answers to a request that is closed are ignored.
+/// Responses to closed requests are ignored.
 #[derive(Debug)]
 pub struct HttpServer {
     port: ListeningPort,
@@ -51,8 +51,8 @@ pub struct HttpServer {
 }
 
 impl HttpServer {
-    /// Serves HTTPS with a new certificate authority and a new token for each user, of whom the
-    /// first is the administrator. Port 0 picks a free one; the control port is always a free one.
+    /// Serves HTTPS with a new CA and a new token per user. The first user is the administrator. Port 0 picks
+    /// a free port, as the control port always does.
     ///
     /// Errors: the port cannot be bound, or the system gives no random numbers or no thread.
     pub fn start_https(port: u16, users: &[String]) -> io::Result<(HttpServer, Kubeconfig)> {
@@ -108,8 +108,8 @@ impl HttpServer {
         self.port.address
     }
 
-    /// Opens or closes the port, with effect from the return of this call. The control port and open
-    /// connections stay. If another program has taken the port meanwhile, the next call tries again.
+    /// Opens or closes the port before returning. The control port and open connections are unaffected. If
+    /// another program has taken the port, the next call retries.
     pub fn set_listening(&mut self, is_listening: bool) {
         if is_listening {
             let _ = self.port.open();
@@ -118,7 +118,7 @@ impl HttpServer {
         }
     }
 
-    /// The next event. Sleeps until there is one; none when `timeout` passes without any.
+    /// Waits for the next event; returns `None` on timeout.
     pub fn receive(&mut self, timeout: Duration) -> Option<ServerEvent> {
         if let Some(id) = self.dropped.pop_front() {
             return Some(ServerEvent::Closed(id));

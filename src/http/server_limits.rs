@@ -16,7 +16,7 @@ pub const CONNECTIONS: usize = 512;
 pub const CONTROL_CONNECTIONS: usize = 64;
 /// Unanswered requests with a credential; further ones get 429.
 pub const REQUESTS: usize = 192;
-/// Unanswered requests without a credential. They have their own bound, so they displace no others.
+/// Pending anonymous requests. The separate limit keeps them from starving other requests.
 pub const ANONYMOUS_REQUESTS: usize = 32;
 /// Open streams (watches and followed logs); further ones get 429.
 pub const STREAMS: usize = 256;

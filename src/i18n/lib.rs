@@ -1,12 +1,11 @@
-//! The table of user-facing texts in Turkish and English: its mechanism, and the texts that the
-//! packages below the front ends use. `prova-texts` adds those of the front ends.
+//! Turkish and English localization, and the messages of the lower layers. Front-end messages are in
+//! `prova-texts`.
 //!
 //! Code refers to texts by key, so that a native speaker can review a language in one place and no message is
 //! concatenated from fragments. A message is a template with named placeholders (`{pod} adlı pod silindi`);
 //! arguments are never inflected.
 //!
-//! The words of a step or fault stand in its own file (`scenario::steps`), so that one is
-//! added in one place; the same tests hold them.
+//! Each step or fault defines its messages in its own file (`scenario::steps`). The same tests cover them.
 //!
 //! Imports: nothing
 //! Layer: 0
@@ -68,9 +67,7 @@ impl Lang {
 /// A message in both languages, with the same placeholders in each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LocalizedText {
-    /// The Turkish template.
     pub tr: &'static str,
-    /// The English template.
     pub en: &'static str,
 }
 

@@ -85,12 +85,12 @@ impl<T: Clone, const N: usize> Chunks<T, N> {
         }
     }
 
-    /// All entries from the front to the end.
+    /// Iterates from front to back.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> {
         self.from(0)
     }
 
-    /// The entries from `index` on.
+    /// Iterates starting at `index`.
     pub fn from(&self, index: usize) -> impl DoubleEndedIterator<Item = &T> {
         let pos = index.min(self.len()) + self.dropped;
         let chunk = pos / N;

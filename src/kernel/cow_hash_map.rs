@@ -32,7 +32,7 @@ impl<K, V> Default for SharedMap<K, V> {
 }
 
 impl<K: Eq + Hash + Clone, V: Clone> SharedMap<K, V> {
-    /// The value under `key`.
+    /// Returns the value for `key`.
     #[inline]
     pub fn get<Q: Equivalent<K> + Hash + ?Sized>(&self, key: &Q) -> Option<&V> {
         let hash = hash_key(key);

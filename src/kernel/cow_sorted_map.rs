@@ -96,7 +96,7 @@ impl<K: Ord + Clone, V: Clone> SortedMap<K, V> {
         self.len == 0
     }
 
-    /// The value under a key.
+    /// Returns the value for `key`.
     pub fn get<Q>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,

@@ -1,4 +1,4 @@
-//! A hash table for hot look-ups that cannot leak its order.
+//! A deterministic hash map for hot paths.
 //!
 //! The hasher is fixed, so nothing depends on the operating system's entropy, and there is no
 //! way to iterate, so nothing can depend on the order of the buckets.
@@ -29,7 +29,7 @@ impl<K: Eq + Hash, V> FromIterator<(K, V)> for FixedMap<K, V> {
 }
 
 impl<K: Eq + Hash, V> FixedMap<K, V> {
-    /// The value under `key`.
+    /// Returns the value for `key`.
     #[inline]
     pub fn get<Q>(&self, key: &Q) -> Option<&V>
     where

@@ -24,7 +24,7 @@ pub struct Core<M, N> {
     pub(super) rng: RandomStreams,
     pub(super) links: Links,
     pub(super) actors: Vec<ActorStatus>,
-    /// Deliveries that wait for the end of their receiver's pause.
+    /// Events buffered for paused actors.
     pub(super) held: OrderedMap<Slot, Vec<Event<M>>>,
     pub(super) digest: Digest,
     pub(super) delivered: u64,
@@ -103,7 +103,7 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         self.dispatch(self.core.address(to), msg.into(), delivery);
     }
 
-    /// Sends on the ordered connection to `to`: only a partition loses it.
+    /// Sends on the ordered connection to `to`. Only a partition can drop the message.
     pub fn stream(&mut self, to: Slot, msg: impl Into<M>) {
         let pair = (self.me.slot, to);
         let delivery = self.core.links.send_on_stream(&mut self.core.rng, self.core.now, pair);
@@ -167,8 +167,8 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
 
     /// Powers another actor on or off after this event, which becomes the cause of its startup. Only the
     /// cloud provider may call this.
-    pub fn switch(&mut self, slot: Slot, on: bool) {
-        self.core.power_changes.push((slot, on));
+    pub fn switch(&mut self, slot: Slot, power_on: bool) {
+        self.core.power_changes.push((slot, power_on));
     }
 
     /// Whether `slot` is up (neither crashed nor paused). Only the routing module may call this; components
@@ -215,11 +215,14 @@ impl<M: Message, N: From<KernelNote>> Core<M, N> {
     }
 
     /// Records a lost message. It still gets an event ID, so that notes can refer to it.
-    fn drop_message(&mut self, cause: EventId, (from, to): (ActorId, ActorId), why: DropReason) {
+    fn drop_message(&mut self, cause: EventId, (from, to): (ActorId, ActorId), reason: DropReason) {
         self.last_id += 1;
         self.digest.fold(self.last_id);
         let event = EventId(self.last_id);
-        self.emit_kernel_note(cause, KernelNote::Lost { event, from: from.slot, to: to.slot, why });
+        self.emit_kernel_note(
+            cause,
+            KernelNote::Lost { event, from: from.slot, to: to.slot, why: reason },
+        );
     }
 
     pub(super) fn emit_kernel_note(&mut self, event: EventId, note: KernelNote) {

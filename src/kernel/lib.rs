@@ -5,12 +5,12 @@
 //! links, incarnations) is plain data, so a clone of [`Sim`] is a checkpoint and the same seed gives a
 //! bit-identical run.
 //!
-//! | file | contents |
+//! | File | Contents |
 //! |---|---|
 //! | `time` | [`SimTime`] and [`Span`] in whole nanoseconds; parsing and formatting |
 //! | `go_duration` | the syntax of Go's durations |
 //! | `queue` | the pending events, a stable monotone priority queue |
-//! | `actor` `event` `timer` | addresses, life numbers, events, timers |
+//! | `actor` `event` `timer` | addresses, incarnations, events, timers |
 //! | `handler_context` | a handler's context: time, sending, timers, random numbers, notes |
 //! | `sim` | the loop, crash, pause, resume, restart |
 //! | `random_streams` | random numbers, one stream per (seed, actor, purpose) |
@@ -20,8 +20,8 @@
 //! | `calendar` | days and dates |
 //! | `fnv` | the FNV-1a hash |
 //! | `livelock` | livelock detection |
-//! | `deterministic_hash_map` | a look-up table that offers no iteration |
-//! | `ordered_map` | an ordered map and set that compile to little code |
+//! | `deterministic_hash_map` | a hash map without iteration |
+//! | `ordered_map` | an ordered map and set optimized for code size |
 //! | `copy_on_write` `shared_short_list` | a copy-on-write value; a shared short list |
 //! | `cow_hash_map` `cow_sorted_map` `chunked_list` | a look-up table, a sorted map and a list, cheap to clone |
 //! | `distribution_tables` | the tables of the distributions |

@@ -391,12 +391,12 @@ impl Links {
     }
 
     fn cut_applies(&self, cut: &LinkFault, a: SiteId, b: SiteId) -> bool {
-        let inside = |set: &OrderedSet<SiteId>, site: SiteId| {
+        let contains = |set: &OrderedSet<SiteId>, site: SiteId| {
             std::iter::successors(Some(site), |inner| self.parent(*inner))
                 .any(|ancestor| set.contains(&ancestor))
         };
-        inside(&cut.from, a) && inside(&cut.to, b)
-            || cut.both_ways && inside(&cut.from, b) && inside(&cut.to, a)
+        contains(&cut.from, a) && contains(&cut.to, b)
+            || cut.both_ways && contains(&cut.from, b) && contains(&cut.to, a)
     }
 }
 

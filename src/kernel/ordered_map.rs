@@ -1,4 +1,4 @@
-//! An ordered map and an ordered set that compile to little code.
+//! An ordered map and set optimized for code size.
 //!
 //! They have the API of `BTreeMap` and `BTreeSet`, except that an inverted range is empty instead of
 //! panicking. `BTreeMap` generates about 7,500 lines of LLVM IR per instantiation, and the engine has two
@@ -104,7 +104,7 @@ impl<K, V> OrderedMap<K, V> {
         (self.len > 0).then(|| self.remove_at((0, 0)))
     }
 
-    /// Keeps the entries for which `keep` holds.
+    /// Keeps only the entries for which `keep` returns true.
     pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
         for chunk in &mut self.chunks {
             chunk.retain_mut(|(key, value)| keep(key, value));

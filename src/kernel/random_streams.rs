@@ -44,7 +44,7 @@ impl RandomStreams {
         RandomStreams { seed, streams: Vec::new(), links: Vec::new() }
     }
 
-    /// The seed all streams come from.
+    /// The seed that all streams are derived from.
     pub const fn seed(&self) -> u64 {
         self.seed
     }

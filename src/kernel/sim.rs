@@ -351,9 +351,9 @@ impl<W: World> Sim<W> {
 
     /// Powers actors on or off as requested by the handler of `event`.
     fn apply_power_changes(&mut self, event: EventId) {
-        for (slot, on) in std::mem::take(&mut self.core.power_changes) {
-            self.core.digest.fold(u64::from(slot.0) << 8 | if on { 5 } else { 6 });
-            if !on {
+        for (slot, power_on) in std::mem::take(&mut self.core.power_changes) {
+            self.core.digest.fold(u64::from(slot.0) << 8 | if power_on { 5 } else { 6 });
+            if !power_on {
                 self.kill_actor(slot);
             } else if self.core.state(slot) == ActorState::Crashed {
                 self.core.status_mut(slot).state = ActorState::Running;
@@ -387,7 +387,7 @@ impl<W: World> Sim<W> {
 }
 
 impl<W: World> Sim<W> {
-    /// Plays for `span`, unobserved; for tests and benchmarks.
+    /// Runs for `span` without an observer. Used in tests and benchmarks.
     pub fn run_for(&mut self, span: Span) {
         let until = self.core.now + span;
         self.run_until(until, &mut NoopObserver);

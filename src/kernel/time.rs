@@ -252,7 +252,7 @@ impl fmt::Display for SimTime {
 }
 
 impl fmt::Display for Span {
-    /// The shortest exact form Kubernetes would also read: `1m30s`, `250ms`, `0s`.
+    /// The shortest exact form that Kubernetes can parse: `1m30s`, `250ms`, `0s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const UNITS: [(u64, &str); 6] = [
             (3_600_000_000_000, "h"),

@@ -27,7 +27,7 @@ pub(crate) struct ReplayState {
     warnings: BTreeSet<String>,
 }
 
-/// An answer, or the state of a loop.
+/// A logged I/O reply or loop state.
 #[derive(Clone, Debug)]
 struct ReplayEntry {
     now_nanos: i64,
@@ -177,7 +177,7 @@ impl<'a> Context<'a> {
         self.repeat((), |cx, ()| Ok(Some(Arc::new(body(cx)?))))
     }
 
-    /// Calls `body` for every item, also after a failure, and returns the failures.
+    /// Calls `body` for every item, continuing after errors, and returns the errors.
     pub(crate) fn for_each<T>(
         &mut self,
         items: &[T],

@@ -20,7 +20,7 @@ pub(crate) enum Error {
     /// A `Status` from the server.
     Status(Value),
     Message(String),
-    /// A text that is printed as it is, and an exit code.
+    /// A message to print verbatim, and an exit code.
     Exit(String, i32),
     Many(Vec<Error>),
 }

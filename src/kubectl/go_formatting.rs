@@ -12,7 +12,6 @@ pub(crate) fn escape_terminal(text: &str) -> String {
     text.replace('\x1b', "^[").replace('\r', "\\r")
 }
 
-/// The text, or `fallback` when it is empty.
 pub(crate) fn non_empty_or<'a>(text: &'a str, fallback: &'a str) -> &'a str {
     if text.is_empty() { fallback } else { text }
 }
@@ -52,7 +51,7 @@ pub(crate) fn parse_duration(text: &str) -> Result<i64, String> {
     Ok(if text.starts_with('-') { -total } else { total })
 }
 
-/// Writes a duration as Go does, to the millisecond.
+/// Formats a duration as Go does, with millisecond precision.
 pub(crate) fn format_duration(nanos: i64) -> String {
     let sign = if nanos <= -1_000_000 { "-" } else { "" };
     format!("{sign}{}", Span::nanos(nanos.unsigned_abs()).to_go_string())
@@ -61,6 +60,6 @@ pub(crate) fn format_duration(nanos: i64) -> String {
 /// The time since an RFC 3339 timestamp, as in the column AGE.
 pub(crate) fn format_age(timestamp: &str, now_nanos: i64) -> String {
     let Some((seconds, nanos)) = time::parse(timestamp) else { return "<unknown>".to_owned() };
-    let then = seconds.saturating_mul(SECOND_NANOS).saturating_add(nanos.into());
-    time::human_duration(now_nanos.saturating_sub(then) / SECOND_NANOS)
+    let timestamp_nanos = seconds.saturating_mul(SECOND_NANOS).saturating_add(nanos.into());
+    time::human_duration(now_nanos.saturating_sub(timestamp_nanos) / SECOND_NANOS)
 }

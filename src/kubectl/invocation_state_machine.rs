@@ -18,12 +18,10 @@ pub struct Invocation {
     exit_code: Option<i32>,
 }
 
-/// The output since the previous step, and what must happen next.
+/// The output since the previous step, and the next I/O request.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InvocationStep {
-    /// New standard output.
     pub stdout: String,
-    /// New standard error.
     pub stderr: String,
     /// The next request for the driver.
     pub need: IoRequest,
@@ -54,7 +52,7 @@ pub enum IoRequest {
     Exit(i32),
 }
 
-/// The driver's answer to a [`IoRequest`].
+/// The driver's reply to an [`IoRequest`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum IoReply {
     /// Starts the invocation.

@@ -2,7 +2,7 @@
 //!
 //! It has no access to sockets, files or clocks. An [`Invocation`] requests I/O, and its driver performs it.
 //!
-//! | File | Subject |
+//! | File | Contents |
 //! |---|---|
 //! | `invocation_state_machine` | the public state machine |
 //! | `context` | suspending and resuming a verb that is written as straight-line code |
@@ -12,7 +12,7 @@
 //! | `object_selection` | the objects that arguments, selectors and files name |
 //! | `output_formats`, `table_output`, `tab_writer` | output formats and column layout |
 //! | `error` | errors and their messages |
-//! | `json_field_access`, `label_selector_text`, `quantity`, `go_formatting` | helpers for values |
+//! | `label_selector_text`, `quantity`, `go_formatting` | helpers for values |
 //! | `verbs/` | one file or folder for each verb, and the list of them |
 
 mod api_client;

@@ -23,7 +23,7 @@ pub(crate) struct ResourceInfo {
     pub(crate) resource: Arc<ApiResource>,
     pub(crate) namespace: String,
     pub(crate) name: String,
-    /// The file that it came from, or empty.
+    /// The source file, or empty.
     pub(crate) source: String,
     pub(crate) object: Value,
 }

@@ -109,7 +109,7 @@ impl Printer {
         Ok(Printer { is_typed: true, ..Printer::new(cx)? })
     }
 
-    /// For the verbs whose report does not mention a dry run.
+    /// Returns a printer that omits the dry-run suffix.
     pub(crate) fn without_dry_run_note(&self) -> Printer {
         Printer { dry_run: DryRun::None, ..self.clone() }
     }

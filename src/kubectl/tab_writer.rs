@@ -3,9 +3,9 @@
 /// Aligns columns. A column is as wide as its widest cell among adjacent lines that have it.
 #[derive(Clone, Debug)]
 pub(crate) struct TabWriter {
-    width_min: usize,
+    min_width: usize,
     padding: usize,
-    /// The widths so far, in a table that grows while it is printed.
+    /// The column widths so far, for tables that are printed incrementally.
     saved_widths: Option<Vec<usize>>,
 }
 
@@ -16,12 +16,12 @@ pub(crate) fn align_table(text: &str) -> String {
 
 /// The layout of `kubectl describe`.
 pub(crate) fn align_description(text: &str) -> String {
-    TabWriter { width_min: 0, padding: 2, saved_widths: None }.align(text)
+    TabWriter { min_width: 0, padding: 2, saved_widths: None }.align(text)
 }
 
 impl TabWriter {
     pub(crate) fn for_table() -> TabWriter {
-        TabWriter { width_min: 6, padding: 3, saved_widths: Some(Vec::new()) }
+        TabWriter { min_width: 6, padding: 3, saved_widths: Some(Vec::new()) }
     }
 
     pub(crate) fn align(&mut self, text: &str) -> String {
@@ -49,7 +49,7 @@ impl TabWriter {
     }
 
     fn column_width(&mut self, column: usize, widest: usize) -> usize {
-        let width = self.width_min.max(widest + self.padding);
+        let width = self.min_width.max(widest + self.padding);
         let Some(saved_widths) = &mut self.saved_widths else { return width };
         saved_widths.resize(saved_widths.len().max(column + 1), 0);
         saved_widths[column] = saved_widths[column].max(width);

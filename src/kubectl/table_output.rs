@@ -20,7 +20,7 @@ pub(crate) struct TablePrinter {
     pub(crate) with_namespace: bool,
     /// The prefix of each name, such as `pod/`.
     pub(crate) name_prefix: String,
-    /// Later events of a watch come without column definitions.
+    /// Saved because later watch events omit the column definitions.
     columns: Vec<Value>,
     has_printed_header: bool,
 }

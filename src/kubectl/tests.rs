@@ -18,7 +18,7 @@ struct ScriptedSession {
     now_nanos: i64,
     stdout: String,
     stderr: String,
-    need: IoRequest,
+    pending_io: IoRequest,
 }
 
 fn discovery_response(path: &str) -> Option<Value> {
@@ -45,7 +45,7 @@ impl ScriptedSession {
             now_nanos: START_NANOS,
             stdout,
             stderr,
-            need: IoRequest::Exit(-1),
+            pending_io: IoRequest::Exit(-1),
         };
         session.answer(IoReply::Start);
         session
@@ -55,8 +55,8 @@ impl ScriptedSession {
         let step = self.invocation.resume(self.now_nanos, answer);
         self.stdout += &step.stdout;
         self.stderr += &step.stderr;
-        self.need = step.need;
-        if let IoRequest::Sleep { millis } = self.need {
+        self.pending_io = step.need;
+        if let IoRequest::Sleep { millis } = self.pending_io {
             self.now_nanos += i64::try_from(millis).unwrap() * 1_000_000;
             self.answer(IoReply::Slept);
         } else if let Some(list) =
@@ -67,7 +67,7 @@ impl ScriptedSession {
     }
 
     fn request(&self) -> Option<&Request> {
-        if let IoRequest::Send(request) | IoRequest::Open(request) = &self.need {
+        if let IoRequest::Send(request) | IoRequest::Open(request) = &self.pending_io {
             Some(request)
         } else {
             None
@@ -77,8 +77,10 @@ impl ScriptedSession {
     /// Checks the method and the target of the pending request, answers it, and returns it.
     #[track_caller]
     fn serve(&mut self, expected: &str, response: Response) -> Request {
-        let request =
-            self.request().unwrap_or_else(|| panic!("{:?} {}", self.need, self.stderr)).clone();
+        let request = self
+            .request()
+            .unwrap_or_else(|| panic!("{:?} {}", self.pending_io, self.stderr))
+            .clone();
         assert_eq!(format!("{} {}", request.method, request.target), expected);
         self.answer(IoReply::Response(response));
         request
@@ -87,7 +89,7 @@ impl ScriptedSession {
     #[track_caller]
     fn assert_exited(&self, stdout: &str, stderr: &str, code: i32) {
         assert_eq!(
-            (&*self.stdout, &*self.stderr, &self.need),
+            (&*self.stdout, &*self.stderr, &self.pending_io),
             (stdout, stderr, &IoRequest::Exit(code))
         );
     }
@@ -162,7 +164,7 @@ fn apply_sends_the_difference_and_the_new_annotation() {
     manifest["metadata"]["labels"] = json!({"new": "z"});
     let mut kubectl = ScriptedSession::start("apply -f a.yaml --context ada --as bob");
     assert_eq!(
-        (kubectl.invocation.files(), &kubectl.need),
+        (kubectl.invocation.files(), &kubectl.pending_io),
         (vec!["a.yaml".to_owned()], &IoRequest::Manifests("a.yaml".into()))
     );
     kubectl.answer(IoReply::Documents(vec![("a.yaml".to_owned(), manifest)]));
@@ -216,7 +218,7 @@ fn a_wait_lists_again_after_an_expired_watch_and_keeps_its_deadline() {
     {
         kubectl.serve(list, ok(&json!({"items": [pod("a")]})));
         kubectl.serve(&format!("{list}&watch=true"), ok(&Value::Null));
-        assert_eq!(kubectl.need, IoRequest::Read { timeout_millis: Some(millis) });
+        assert_eq!(kubectl.pending_io, IoRequest::Read { timeout_millis: Some(millis) });
         kubectl.answer(answer);
     }
     kubectl.assert_exited("", "error: timed out waiting for the condition on pods/a\n", 1);
@@ -276,7 +278,7 @@ fn no_verb_panics_or_hangs_on_malformed_responses() {
         for body in bodies.iter().filter(|_| Invocation::new(&split(&line).unwrap()).is_ok()) {
             let mut kubectl = ScriptedSession::start(&line);
             for _ in 0..12 {
-                kubectl.answer(match kubectl.need {
+                kubectl.answer(match kubectl.pending_io {
                     IoRequest::Send(_) | IoRequest::Open(_) => IoReply::Response(ok(body)),
                     IoRequest::Manifests(_) | IoRequest::Edit(_) => {
                         IoReply::Documents(vec![("a".to_owned(), body.clone())])
@@ -288,7 +290,8 @@ fn no_verb_panics_or_hangs_on_malformed_responses() {
                 });
             }
             assert!(
-                matches!(kubectl.need, IoRequest::Exit(_)) || ["logs", "exec"].contains(&verb.name),
+                matches!(kubectl.pending_io, IoRequest::Exit(_))
+                    || ["logs", "exec"].contains(&verb.name),
                 "{} {operands}: {body}",
                 verb.name
             );

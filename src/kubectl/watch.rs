@@ -22,7 +22,7 @@ pub(crate) type WaitPredicate<'a> =
     dyn FnMut(&mut Context<'_>, Option<&Value>) -> Result<bool> + 'a;
 
 impl Context<'_> {
-    /// Opens a stream and hands each line, with its newline, to `on_line` until that returns true.
+    /// Opens a stream and passes each line, including its newline, to `on_line` until it returns true.
     pub(crate) fn stream_lines<S: Clone + Send + Sync + 'static>(
         &mut self,
         request: &Request,

@@ -102,7 +102,6 @@ impl FaultPeriod {
     }
 }
 
-/// The slot of a node's container runtime.
 pub(super) fn runtime_slot(name: &str, directory: &Directory) -> Option<Slot> {
     let slots = &directory.machine(name)?.slots;
     slots.iter().copied().find(|slot| matches!(directory.role(*slot), Some(ActorRole::Runtime(_))))

@@ -43,7 +43,6 @@ impl RequestCounts {
         (lost.count_ones(), u32::try_from(total).unwrap_or(0))
     }
 
-    /// Counts one request.
     fn add(&mut self, at: SimTime, latency: Span, lost: Option<RequestLost>) {
         self.recent_losses = self.recent_losses << 1 | u16::from(lost.is_some());
         match lost {
@@ -69,7 +68,7 @@ impl RequestCounts {
 /// The metrics of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Metrics {
-    /// Events are counted, but not kept.
+    /// Whether Events are counted but not stored.
     brief: bool,
     /// Stops storing Events even if `brief` is false.
     pub(super) drops_events: bool,
@@ -79,7 +78,7 @@ pub struct Metrics {
     pub served_by: OrderedMap<ObjectKey, OrderedMap<Str, u64>>,
     /// Requests forwarded by an ingress controller, by host and path, Ingress or route, and Service.
     pub ways: OrderedMap<(Str, (Kind, ObjectKey), ObjectKey), RequestCounts>,
-    /// When each pod last answered a client: by the client, then by the pod's name.
+    /// The time of the last response, by client and pod name.
     last_served: OrderedMap<Str, OrderedMap<Str, SimTime>>,
     /// Requests by client.
     pub clients: OrderedMap<Str, RequestCounts>,
@@ -95,9 +94,9 @@ pub struct Metrics {
     pub created: OrderedMap<Kind, u64>,
     /// Objects deleted, by kind, excluding `kube-system` pods.
     pub deleted: OrderedMap<Kind, u64>,
-    /// Calls that were refused, by HTTP code.
+    /// The number of rejected API calls, by HTTP status code.
     pub refused: OrderedMap<u16, u64>,
-    /// How long mutating calls took inside the API servers.
+    /// The API server latency of mutating calls.
     pub write_latency: Latency,
     /// The number of successful Raft elections.
     pub elections: u64,

@@ -10,14 +10,14 @@ use super::{Observation, describe_fact};
 /// A fact in a causal chain and its distance from the start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CausalChainEntry {
-    /// The fact.
+    /// The ID of the fact.
     pub fact: FactId,
-    /// 0 for the fact asked about, 1 for its cause, and so on.
+    /// 0 for the starting fact, 1 for its cause, and so on.
     pub depth: u32,
 }
 
 /// The maximum chain length. Root causes are rarely further back.
-const CHAIN_MAX: usize = 40;
+const MAX_CHAIN_LENGTH: usize = 40;
 
 /// The causal chain of the latest fact about an object at time `at`, starting with that fact.
 ///
@@ -193,7 +193,7 @@ pub fn chain(facts: &Facts, fact: FactId) -> Vec<CausalChainEntry> {
         reasons.extend(causes.iter().map(|cause| CausalChainEntry { fact: *cause, depth }));
         // Faults and commands are root causes, so prefer them to routine activity.
         current = causes.iter().copied().find(|cause| facts.is_beginning(*cause)).unwrap_or(first);
-        if facts.is_beginning(current) || reasons.len() >= CHAIN_MAX {
+        if facts.is_beginning(current) || reasons.len() >= MAX_CHAIN_LENGTH {
             break;
         }
     }

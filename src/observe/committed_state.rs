@@ -57,20 +57,17 @@ pub struct CommittedState {
     phases: OrderedMap<PodPhase, u64>,
     /// The number of objects of each kind.
     counts: OrderedMap<Kind, usize>,
-    /// The pods by node and state.
-    tally: PodCountsByNode,
+    pod_counts: PodCountsByNode,
     /// The objects that have not reached their desired state.
     backlog: Backlog,
-    /// The pods by controller.
     by_controller: PodsByOwner,
-    /// The EndpointSlices by Service.
     slices: EndpointSliceIndex,
     encryption_prefixes: SharedMap<(Kind, ObjectKey), Str>,
     /// Maps etcd keys to objects, because a deletion carries only the etcd key.
     keys: SharedMap<Str, (Kind, ObjectKey)>,
 }
 
-/// One object, and when and at which revision it was last changed.
+/// An object with the time and revision of its last change.
 #[derive(Clone, Debug)]
 struct CommittedObject {
     object: Object,
@@ -158,7 +155,7 @@ impl CommittedState {
         self.slices.update(old, new);
         self.backlog.update(old, new);
         let (old, new) = (as_pod(old), as_pod(new));
-        self.tally.update(old, new);
+        self.pod_counts.update(old, new);
         if old.zip(new).is_some_and(|(old, new)| old.status.phase == new.status.phase) {
             return;
         }
@@ -196,7 +193,7 @@ impl CommittedState {
     pub fn keep_order(&self) {
         let _ = self.order.keys().next();
         let _ = self.by_controller.keys(Uid::new(0), Kind::Pod).next();
-        let _ = self.tally.nodes().next();
+        let _ = self.pod_counts.nodes().next();
     }
 
     /// Looks up an object by kind and key.
@@ -311,12 +308,12 @@ impl CommittedState {
 
     /// The pods by node and state.
     pub fn tally(&self) -> &PodCountsByNode {
-        &self.tally
+        &self.pod_counts
     }
 
     /// The pods of a node, sorted by key. An empty name selects unscheduled pods.
     pub fn pods_on(&self, node: &Str) -> impl Iterator<Item = &Pod> {
-        let keys = self.tally.keys_on(node);
+        let keys = self.pod_counts.keys_on(node);
         keys.filter_map(|key| self.get(Kind::Pod, key)).filter_map(Pod::of).map(AsRef::as_ref)
     }
 

@@ -31,7 +31,6 @@ impl EndpointSliceIndex {
         }
     }
 
-    /// The slices of a Service, sorted.
     pub(super) fn for_service<'s>(
         &'s self,
         service: &'s ObjectKey,

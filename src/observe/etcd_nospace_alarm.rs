@@ -49,7 +49,7 @@ impl Observation {
         }
     }
 
-    /// The fact that etcd became full, while its alarm is still raised.
+    /// The fact that reported the NOSPACE alarm, if it is still active.
     #[doc(hidden)]
     pub fn etcd_alarm(&self) -> Option<FactId> {
         self.alarm.raised

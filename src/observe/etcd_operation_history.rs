@@ -22,7 +22,7 @@ pub struct EtcdctlOperation {
 #[derive(Clone, Debug, Default)]
 pub struct EtcdctlHistory {
     operations: Vec<EtcdctlOperation>,
-    /// The request of each operation, if it is a single one.
+    /// The request of each single-request operation.
     requests: Vec<Option<Arc<EtcdRequest>>>,
     sequence: u64,
 }
@@ -33,7 +33,7 @@ impl EtcdctlHistory {
         &self.operations
     }
 
-    /// The commands that are a single request, each with that request.
+    /// The single-request commands, with their requests.
     #[doc(hidden)]
     pub fn requests(&self) -> impl Iterator<Item = (&EtcdctlOperation, &EtcdRequest)> {
         let pairs = self.operations.iter().zip(&self.requests);
@@ -70,7 +70,7 @@ impl EtcdctlHistory {
     }
 }
 
-/// The request of a command line, if it is a single one.
+/// Parses a command line that maps to exactly one request.
 fn parse_request(command: &str) -> Option<EtcdRequest> {
     let EtcdctlRequest::Plain(request) = command.parse::<Etcdctl>().ok()?.request else {
         return None;

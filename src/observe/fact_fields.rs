@@ -32,16 +32,20 @@ pub struct FactFields {
 }
 
 impl FactFields {
-    fn new(what: &'static str) -> Self {
-        FactFields { what, object: None, fields: Vec::new() }
+    fn new(name: &'static str) -> Self {
+        FactFields { what: name, object: None, fields: Vec::new() }
     }
 
-    fn for_change(what: &'static str, change: &ObjectChange) -> Self {
-        FactFields { what, object: Some((change.kind, change.key.clone())), fields: Vec::new() }
+    fn for_change(name: &'static str, change: &ObjectChange) -> Self {
+        FactFields {
+            what: name,
+            object: Some((change.kind, change.key.clone())),
+            fields: Vec::new(),
+        }
     }
 
-    fn for_object(what: &'static str, kind: Kind, key: &ObjectKey) -> Self {
-        FactFields { what, object: Some((kind, key.clone())), fields: Vec::new() }
+    fn for_object(name: &'static str, kind: Kind, key: &ObjectKey) -> Self {
+        FactFields { what: name, object: Some((kind, key.clone())), fields: Vec::new() }
     }
 
     fn with(mut self, name: &'static str, value: impl ToString) -> Self {
@@ -49,7 +53,7 @@ impl FactFields {
         self
     }
 
-    /// The value called `name`.
+    /// Looks up a field by name.
     pub fn field(&self, name: &str) -> Option<&str> {
         self.fields.iter().find(|(key, _)| *key == name).map(|(_, value)| value.as_str())
     }

@@ -82,9 +82,9 @@ pub struct Facts {
     commands: SharedMap<(SimTime, Str), Vec<FactId>>,
     /// The facts about cloud machines.
     machines: Vec<FactId>,
-    /// The newest fault on each machine, by its name.
+    /// The latest fault, by machine name.
     faults: OrderedMap<Str, FactId>,
-    /// The newest change of each metric that an adapter serves, by its name.
+    /// The latest change to each adapter metric, by metric name.
     metrics: OrderedMap<Str, FactId>,
     active_faults: UnresponsiveTracker,
     last_leader: Option<Slot>,
@@ -101,7 +101,7 @@ impl Facts {
         self.pruned.as_ref().map_or(self.facts.len(), PrunedFacts::len)
     }
 
-    /// Whether nothing notable has happened.
+    /// Whether no facts have been recorded.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

@@ -6,8 +6,8 @@ use crate::wire::audit_event::AuditEvent;
 
 use super::committed_state::ObjectChange;
 
-/// The journal is emptied between two events once it is this long, so a checkpoint copies little.
-const ENTRIES_MAX: usize = 64;
+/// At this length the journal is cleared between events, to keep checkpoints cheap.
+const MAX_ENTRIES: usize = 64;
 
 /// One change to the state that predicates read.
 #[derive(Clone, Debug)]
@@ -29,13 +29,13 @@ pub enum JournalEntry {
 /// The latest changes, numbered from the beginning of the run.
 #[derive(Clone, Debug, Default)]
 pub struct InvalidationJournal {
-    /// The number of the first entry that is still kept.
+    /// The sequence number of the oldest retained entry.
     first: usize,
     entries: Vec<JournalEntry>,
 }
 
 impl InvalidationJournal {
-    /// The number of the next entry.
+    /// The sequence number of the next entry.
     #[inline]
     pub fn position(&self) -> usize {
         self.first + self.entries.len()
@@ -53,7 +53,7 @@ impl InvalidationJournal {
 
     /// Drops old entries. A reader that reads after every event misses none.
     pub(super) fn trim(&mut self) {
-        if self.entries.len() >= ENTRIES_MAX {
+        if self.entries.len() >= MAX_ENTRIES {
             self.first = self.position();
             self.entries.clear();
         }

@@ -42,7 +42,7 @@ pub struct Invariants {
     /// Whether `etcd_checks` runs.
     pub(super) skips_raft: bool,
     roles: OrderedMap<u64, (u64, RaftRole)>,
-    /// The logs, as members wrote them: index to term.
+    /// Each member's log, as a map from index to term.
     logs: OrderedMap<u64, LogTerms>,
     /// The term of each committed index.
     committed: LogTerms,

@@ -2,8 +2,8 @@
 
 use crate::kernel::{OrderedMap, Span};
 
-/// A histogram with four buckets for each doubling. From 4 µs up, a percentile is never too low and
-/// at most 25 % too high.
+/// A histogram with four buckets per power of two. From 4 µs up, percentiles are overestimated by at most 25
+/// % and never underestimated.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Latency {
     buckets: OrderedMap<u32, u64>,
@@ -47,7 +47,7 @@ impl Latency {
     }
 }
 
-/// Four buckets for each doubling, in microseconds.
+/// Uses four buckets per power of two, in microseconds.
 fn bucket_index(span: Span) -> u32 {
     let micros = (span.as_nanos() / 1_000).max(1);
     let doublings = 63 - micros.leading_zeros();

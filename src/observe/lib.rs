@@ -3,7 +3,7 @@
 //! The kernel passes every delivery and note to an [`Observation`]. Observing does not affect the simulation,
 //! so the digest is the same with and without observers.
 //!
-//! | file | contents |
+//! | File | Contents |
 //! |---|---|
 //! | `committed_state` | all objects at etcd's last committed revision |
 //! | `pod_counts_by_node` | incremental pod counts by node and state |
@@ -12,10 +12,10 @@
 //! | `etcd_prefix_counts` | incremental counts of etcd's keys by prefix |
 //! | `facts` `notable_changes` `causal_graph` | notable facts and their causes |
 //! | `written_volume_data` | files written by containers, by storage location |
-//! | `api_call_boundaries` | which messages begin and end a call |
+//! | `api_call_boundaries` | matching of API requests and responses |
 //! | `service_requests_per_second` | requests per second, and recent requests by machine |
 //! | `request_network_paths` | the network paths of each client's latest requests |
-//! | `active_faults` | which fault silences whom |
+//! | `active_faults` | the faults that make processes and pods unresponsive |
 //! | `fact_fields` | structured descriptions of facts |
 //! | `message_log` `timer_names` | recent messages and API calls; timer names |
 //! | `etcd_nospace_alarm` | detection of the NOSPACE alarm |
@@ -26,7 +26,7 @@
 //! | `etcd_operation_history` | etcdctl commands and their results |
 //! | `operating_cost` | manual commands and downtime |
 //! | `invariants` `raft_log_terms` | Raft and cluster invariants, checked at every step |
-//! | `etcd_checks` | all safety properties of Raft and etcd, in the runs that are about etcd |
+//! | `etcd_checks` | the safety properties of Raft and etcd, for etcd-focused runs |
 //! | `causal_chain` | causal chains that explain an object's state |
 //!
 //! Causes: every event records the event that sent it. Most events are not notable, so each inherits the
@@ -189,14 +189,15 @@ impl Observation {
         }
     }
 
-    /// Keeps Events, Leases and the pods that answered requests, also without full detail. It must be
-    /// called before anything is observed.
+    /// Stores Events, Leases and the pods that served requests, even without full detail. Must be called
+    /// before observation starts.
     #[doc(hidden)]
     pub fn keep_details(&mut self) {
         (self.model, self.metrics) = (CommittedState::new(false), Metrics::new(false));
     }
 
-    /// Drops the facts that a verdict does not read, and keeps further Events only if `counts_events`.
+    /// Drops the facts that the verdict does not need. Later Events are stored only if `counts_events` is
+    /// set.
     #[doc(hidden)]
     pub fn forget(&mut self, now: SimTime, counts_events: bool) {
         self.facts.prune(now);

@@ -22,9 +22,9 @@ use super::timer_names::timer_name;
 
 /// The number of entries per allocation.
 const CHUNK_LEN: usize = 64;
-/// Full chunks of deliveries that are kept: about the last 2,000.
+/// The number of full chunks to keep: about 2,000 deliveries.
 const DELIVERY_CHUNKS: usize = 31;
-/// Full chunks of calls that are kept: about the last 500.
+/// The number of full chunks to keep: about 500 calls.
 const CALL_CHUNKS: usize = 8;
 
 /// A message that was delivered or lost, or a timer that fired.
@@ -134,8 +134,8 @@ impl MessageLog {
             let note = Arc::new(call.as_ref().clone());
             self.calls.push(LoggedCall { at: record.at, server: record.actor, note }, CALL_CHUNKS);
         }
-        if let Note::Kernel(KernelNote::Lost { event, from, to, why }) = record.note {
-            self.record_loss(record, (event, from, to), why);
+        if let Note::Kernel(KernelNote::Lost { event, from, to, why: reason }) = record.note {
+            self.record_loss(record, (event, from, to), reason);
         }
     }
 
@@ -143,23 +143,23 @@ impl MessageLog {
         &mut self,
         record: &NoteRecord<Note>,
         envelope: (EventId, Slot, Slot),
-        why: DropReason,
+        reason: DropReason,
     ) {
         let (id, from, to) = envelope;
         // A message to a crashed recipient was already logged as a delivery.
         if let Some(last) = self.deliveries.tail.iter_mut().rev().find(|logged| logged.id == id) {
-            last.lost = Some(why);
+            last.lost = Some(reason);
             return;
         }
         let cause = if record.event == id { EventId::NONE } else { record.event };
-        let (at, lost) = (record.at, Some(why));
+        let (at, lost) = (record.at, Some(reason));
         let (word, chore, object) = ("", "", None);
         let delivery = Delivery { id, cause, at, from, to, word, chore, object, lost };
         self.deliveries.push(delivery, DELIVERY_CHUNKS);
     }
 }
 
-/// The newest entries; full chunks are shared between clones.
+/// A ring buffer whose full chunks are shared between clones.
 #[derive(Clone, Debug)]
 struct ChunkedRing<T> {
     full: VecDeque<Arc<[T]>>,
@@ -243,7 +243,6 @@ fn raft_message_name(message: &PeerMessage) -> &'static str {
     }
 }
 
-/// The object that a message is about.
 fn message_object(msg: &Msg) -> Option<(Kind, ObjectKey)> {
     let identity = |object: &Object| (object.kind(), object.key());
     match msg {

@@ -1,4 +1,4 @@
-//! Decides which changes are worth reporting; a heartbeat is not.
+//! Decides which changes are reported. Heartbeats are not.
 
 use crate::api::{ConditionStatus, Kind, Node, Object, Pod, PodPhase, well_known_constants};
 use crate::cluster::{ActorRole, Directory};

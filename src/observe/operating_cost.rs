@@ -19,7 +19,7 @@ pub struct OperatingCostTracker {
     pub actions: u64,
     /// The start and end of every finished outage.
     pub stretches: Vec<(SimTime, SimTime)>,
-    /// Requests lost since the last one that was served, and when the first of them was sent.
+    /// The number of consecutive lost requests, and the send time of the first.
     lost: u32,
     since: SimTime,
 }

@@ -83,7 +83,7 @@ impl LogTerms {
         self.runs.keys().next().copied()
     }
 
-    /// The first index of `index..=last` at which the two have different terms, or one has none.
+    /// The first index in `index..=last` where the logs have different terms or an entry is missing.
     pub(super) fn first_difference(&self, other: &LogTerms, index: u64, last: u64) -> Option<u64> {
         let mut at = index;
         while at <= last {

@@ -38,10 +38,10 @@ impl ResponseCounts {
     }
 }
 
-/// The requests of one second, by the machine that should have answered.
+/// One second's request counts, by the machine that should have responded.
 type ByMachine = OrderedMap<Str, ResponseCounts>;
 
-/// Requests by the second in which they ended.
+/// Request counts per second, by completion time.
 #[derive(Clone, Debug, Default)]
 pub struct RequestsPerSecond {
     seconds: Chunks<ResponseCounts>,

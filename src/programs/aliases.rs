@@ -58,7 +58,7 @@ pub mod shell {
     }
 }
 
-/// `prova::runtime::is_listening`.
+/// `prova::runtime::listens`.
 pub fn listens(container: &crate::api::Container, port: i32) -> Option<bool> {
     crate::rules::listens_on(crate::Catalog::built_in(), container, port)
 }
@@ -109,25 +109,25 @@ pub mod image_facts {
         let names = entries.flat_map(|entry| entry.repositories);
         names
             .filter_map(|name| {
-                facts(Catalog::built_in().by_repository(&name)).map(|own| (name, own))
+                facts(Catalog::built_in().by_repository(&name)).map(|spec| (name, spec))
             })
             .collect()
     });
 
     fn facts(program: &'static Program) -> Option<Facts> {
-        let needs = program.depends_on.as_ref().map(|own| Server {
-            variables: Vec::from_iter(own.variables.iter().map(String::as_str)).leak(),
-            usual: &own.host,
-            port: own.port.into(),
-            port_variable: &own.port_variable,
-            unless: Vec::from_iter(own.unless.iter().map(|(name, value)| (&**name, &**value)))
+        let needs = program.depends_on.as_ref().map(|spec| Server {
+            variables: Vec::from_iter(spec.variables.iter().map(String::as_str)).leak(),
+            usual: &spec.host,
+            port: spec.port.into(),
+            port_variable: &spec.port_variable,
+            unless: Vec::from_iter(spec.unless.iter().map(|(name, value)| (&**name, &**value)))
                 .leak(),
-            data: own.data_mounts.join(" ").leak(),
-            ends: own.exit_code.map(i32::from),
+            data: spec.data_mounts.join(" ").leak(),
+            ends: spec.exit_code.map(i32::from),
         });
         let health = Vec::from_iter(program.health_ports.iter().copied().map(i32::from)).leak();
         let starts = program.startup_seconds.unwrap_or(0).into();
-        let memory = program.memory.map_or(0, |own| own.mebibytes.into());
+        let memory = program.memory.map_or(0, |spec| spec.mebibytes.into());
         let has_rules = program.settings.is_some() || !program.removed_options.is_empty();
         let is_known = has_rules || memory > 0 || needs.is_some() || !health.is_empty();
         is_known.then_some(Facts { program, starts, memory, health, needs })

@@ -117,7 +117,7 @@ program! {
     pub(crate) removed_executables: Vec<RemovedNames>,
     /// Whether the image contains only its program, unless the tag contains `alpine`.
     pub(crate) no_shell: bool,
-    /// The image sets no variables but `PATH`.
+    /// Whether the image sets no environment variables except `PATH`.
     pub(crate) no_variables: bool,
     /// The image's `WORKDIR`.
     pub(crate) working_directory: Option<String>,
@@ -125,7 +125,7 @@ program! {
     pub files: Vec<String>,
     /// Directories in the image that users commonly mount over.
     pub directories: Vec<String>,
-    /// The file that a volume must not hide.
+    /// The configuration file, which a volume mount must not hide.
     pub configuration: Option<Configuration>,
     pub(crate) reads: Option<ConfigFile>,
     pub(crate) writes: Option<StartupWrites>,
@@ -143,11 +143,11 @@ program! {
 pub enum ProgramModel {
     /// Behaves like [`ProgramModel::Liveness`] with the argument `liveness`.
     Agnhost,
-    /// Copies under any owner on Docker Hub have the same ports.
+    /// Docker Hub images with this name have the same ports, regardless of owner.
     AnyOwner,
     /// Issues the Secrets for Certificates.
     CertManager,
-    /// No shell without the tag `debug`, no program in the base images, a user with the tag `nonroot`.
+    /// Only `debug` tags have a shell, base images have no program, and `nonroot` tags set a user.
     Distroless,
     /// Requires a separate database since version 5.
     Ghost,

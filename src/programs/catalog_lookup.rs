@@ -1,4 +1,4 @@
-//! The catalogue: finds the entry of an image among the added and the built-in ones.
+//! Looks up an image in the catalogue of built-in and custom entries.
 
 use std::fmt;
 use std::sync::{Arc, LazyLock};
@@ -10,7 +10,7 @@ use crate::parse_catalog_entry::{self, CatalogEntry};
 use crate::reference::{official_name, repository};
 use crate::word_list::ContainsName as _;
 
-/// The built-in entries, and those that a scenario or the command line adds. The default adds none.
+/// The built-in entries, plus any added by a scenario or the command line.
 ///
 /// It is immutable, and cheap to clone.
 #[derive(Clone, Default)]
@@ -139,8 +139,8 @@ impl Catalog {
         })
     }
 
-    /// The program of an image, and then that of the last part of its name: `shop/nginx` is most probably
-    /// built on `nginx`, and has the same configuration files.
+    /// Yields the image's program, then the program for the last component of its name: `shop/nginx` is
+    /// probably based on `nginx` and has the same configuration files.
     pub fn with_origin(&self, image: &str) -> impl Iterator<Item = &Program> {
         let last = image.rsplit('/').next().unwrap_or_default();
         let last = last.split([':', '@']).next().unwrap_or_default();

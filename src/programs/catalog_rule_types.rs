@@ -1,4 +1,4 @@
-//! The closed set of rules that a catalogue entry can state. `book/manual/catalog.md` is their reference.
+//! The rule types available in a catalogue entry. See `book/manual/catalog.md`.
 //!
 //! A *condition* is an option (`--name`, `--name=value`), a variable (`NAME`, `NAME=value`, or `NAME_*` for a
 //! prefix) or an argument (`server`; `*` for any after the first).
@@ -224,7 +224,7 @@ pub(crate) struct SetupRule {
     pub(crate) message: String,
 }
 
-/// When all conditions of `when` hold, one of `one_of` must hold, or the program exits.
+/// If all `when` conditions hold, the program exits unless a `one_of` condition also holds.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[serde(rename = "Requirement")]
@@ -281,7 +281,7 @@ pub(crate) struct ServiceConflict {
     /// The program's executable names, for matching `command`.
     #[serde(default)]
     pub(crate) executables: Vec<String>,
-    /// The image does not start the program by itself.
+    /// Whether the program runs only with an explicit `command`.
     #[serde(default)]
     pub(crate) only_by_command: bool,
     /// Whether any value makes the program exit, rather than only an address (`tcp://…`).
@@ -334,7 +334,7 @@ pub struct Configuration {
     pub includes: String,
 }
 
-/// A file that the command line names, and without which the program exits.
+/// A required configuration file, specified on the command line.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ConfigFile {
@@ -364,18 +364,18 @@ pub(crate) struct StartupWrites {
     /// A file mounted here may override the paths.
     #[serde(default)]
     pub(crate) unless_mounted: String,
-    /// Only root may write there.
+    /// Whether only root can write to the paths.
     #[serde(default)]
     pub(crate) root_only: bool,
 }
 
-/// The directory into which a program must be able to write when it starts.
+/// A directory that must be writable at startup.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct DataDirectory {
     pub(crate) executable: String,
     pub(crate) path: String,
-    /// The variable or the option that names another directory.
+    /// The variable or option that overrides the directory.
     #[serde(default)]
     pub(crate) moved_by: String,
     #[serde(default = "default_exit_code")]

@@ -3,16 +3,16 @@
 //! Programs are never executed. The engine and the caveats query this package for their behavior, and
 //! hard-code no third-party images. `book/manual/catalog.md` describes the entries.
 //!
-//! | file | contents |
+//! | File | Contents |
 //! |---|---|
 //! | `catalog/*.ron` `built_in_catalog_files` | one entry per program; the list that embeds them |
-//! | `catalog_entry` `catalog_rule_types` `version_range` `word_list` | the fields of an entry · its rules · version ranges and word lists |
-//! | `catalog_lookup` `parse_catalog_entry` | [`Catalog`] and its matcher · reading and checking an entry |
-//! | `reference` | image references, and which of them a registry can have |
-//! | `rules` | memory, ports, users, options and rejected settings, by the entry |
+//! | `catalog_entry` `catalog_rule_types` `version_range` `word_list` | entry fields, rule types, version ranges and word lists |
+//! | `catalog_lookup` `parse_catalog_entry` | [`Catalog`] lookup; entry parsing and validation |
+//! | `reference` | image reference parsing and pull errors |
+//! | `rules` | rules for memory, ports, users, options and rejected settings |
 //! | `models` | behavior written in Rust, such as nginx's configuration; enabled by [`ProgramModel`] |
-//! | `shell` | how a container's command ends |
-//! | `container_index` `probe_outcome` | a container's place in its pod; probe outcomes |
+//! | `shell` | a shell model that predicts how a container's command exits |
+//! | `container_index` `probe_outcome` | a container's index in its pod; probe outcomes |
 //!
 //! Layer: 1
 //! Imports: kernel, api

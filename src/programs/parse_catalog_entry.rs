@@ -35,9 +35,9 @@ pub enum EntryErrorKind {
     MissingField(&'static str),
     /// An invalid version range.
     BadVersions(String),
-    /// A repository that no image can have.
+    /// A repository pattern that can never match an image.
     BadRepository(String),
-    /// A variant names a repository that its entry does not, or has variants itself.
+    /// A variant lists a repository that is not in its entry, or has nested variants.
     BadVariant(String),
     /// Any other error, with the message from the `ron` crate.
     Syntax(String),

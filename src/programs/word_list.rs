@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::api::Str;
 use crate::reference::contains_word;
 
-/// A long list of names, written as one string with white space between them.
+/// A list of names, stored as one whitespace-separated string.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(transparent)]
 pub(crate) struct WordList(Str);

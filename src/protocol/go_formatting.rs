@@ -1,4 +1,4 @@
-//! Values printed as Go prints them, for outputs and messages that must match Kubernetes'.
+//! Go-compatible value formatting, for output and messages that must match Kubernetes.
 
 use serde_json::{Number, Value};
 
@@ -53,7 +53,7 @@ pub(crate) fn print_list(items: &[Value]) -> String {
     format!("[{}]", items.iter().map(print).collect::<Vec<_>>().join(" "))
 }
 
-/// A number after a round trip through Go's JSON, which turns a whole float into an integer.
+/// Formats a number as after a Go JSON round trip, which turns an integral float into an integer.
 pub(crate) fn format_number(number: &Number) -> String {
     let float = number.as_f64().filter(|_| number.is_f64());
     let Some(float) = float else { return number.to_string() };

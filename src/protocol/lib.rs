@@ -1,9 +1,9 @@
 //! The Kubernetes API protocol as pure functions over JSON.
 //!
-//! One table of types, `shapes.txt`, drives schemas, patches, OpenAPI and protobuf. The tests compare
-//! the results with records of a real API server and kubectl, which `.ci/protocol-records` writes.
+//! The type table `shapes.txt` drives schemas, patches, OpenAPI and protobuf. The tests compare the results
+//! with output that `.ci/protocol-records` recorded from a real API server and kubectl.
 //!
-//! | File | Subject |
+//! | File | Contents |
 //! |---|---|
 //! | `message` | HTTP requests and responses as plain values |
 //! | `schema` | the table of types; unknown fields, type errors, timestamps, empty values |
@@ -13,11 +13,11 @@
 //! | `strategic_merge` | strategic merge patches |
 //! | `managed_fields` | server-side apply and field owners |
 //! | `jsonpath` | JSONPath in client-go's dialect |
-//! | `kubectl_rules` | what kubectl's verbs change and refuse |
-//! | `json_field_access` | fields by dotted paths |
+//! | `kubectl_rules` | the mutations and checks of kubectl commands |
+//! | `json_field_access` | field access by dotted path |
 //! | `yaml` | YAML as kubectl prints it |
 //! | `time` | RFC 3339 and ages |
-//! | `go_formatting` | values as Go prints them |
+//! | `go_formatting` | Go-compatible value formatting |
 
 pub mod go_formatting;
 pub mod json_field_access;

@@ -7,7 +7,7 @@ pub const JSON: &str = "application/json";
 
 /// The media type of the response to `pods/exec`: `{"stdout": …, "stderr": …, "exitCode": …}`.
 ///
-/// Simplified: a command ends at once, so its result is one value. The HTTP server turns it into
+/// Simplified: a command exits immediately, so its result is a single value. The HTTP server converts it to
 /// WebSocket frames.
 pub const EXEC_RESULT: &str = "application/vnd.prova.exec+json";
 

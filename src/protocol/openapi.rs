@@ -280,7 +280,7 @@ impl Schemas {
             self.type_schema(&BuiltinType::Struct("meta.v1.ObjectMeta")),
         );
         schema["properties"] = properties.into();
-        // A custom kind's name must not displace a built-in type that others refer to.
+        // A custom kind must not overwrite a built-in type that other schemas reference.
         self.0.entry(name.clone()).or_insert(schema);
         name
     }

@@ -12,15 +12,14 @@ use crate::schema::builtin_type_table::{BuiltinType, Struct};
 use crate::schema::{self, Schema};
 use crate::time;
 
-/// The media type of these bodies.
 pub const MEDIA_TYPE: &str = "application/vnd.kubernetes.protobuf";
 
 const MAGIC: &[u8] = b"k8s\0";
 
-/// How deep values may nest; only the schema of a CustomResourceDefinition is recursive.
+/// The nesting limit. Only CustomResourceDefinition schemas are recursive.
 const MAX_DEPTH: usize = 100;
 
-/// How many fields a body may have. Two bytes on the wire can become a kilobyte of JSON values.
+/// The maximum number of fields in a body. Two bytes on the wire can become a kilobyte of JSON values.
 const MAX_FIELDS: usize = 200_000;
 
 /// The Unix time of Go's zero time, in the year 1, and the last second of the year 9999.
@@ -287,7 +286,7 @@ fn decode_string(wires: &[WireValue<'_>]) -> Result<String, String> {
     Ok(String::from_utf8_lossy(decode_bytes(wires)?).into_owned())
 }
 
-/// Go prints a whole float without a fraction.
+/// Go prints an integral float without a decimal point.
 fn decode_float(bits: &[u8]) -> Result<Value, String> {
     let float = f64::from_le_bytes(bits.try_into().map_err(|_| wrong_type())?);
     Ok(float.to_string().parse::<i64>().map_or(float.into(), Value::from))

@@ -15,11 +15,11 @@ use crate::RestContext;
 /// The result of connecting to the API.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ApiConnectivity {
-    /// An API server answers.
+    /// An API server is reachable.
     Open,
-    /// Every API server that is alive is paused or behind a partition.
+    /// Every running API server is paused or partitioned.
     Hangs,
-    /// No API server process is alive.
+    /// No API server is running.
     Refused,
 }
 
@@ -37,7 +37,7 @@ pub(crate) fn connection(env: RestContext<'_>) -> ApiConnectivity {
     }
 }
 
-/// Whether a connection to the API is not refused. A request can still hang.
+/// Whether the API accepts connections. A request can still hang.
 pub fn is_listening(env: RestContext<'_>) -> bool {
     connection(env) != ApiConnectivity::Refused
 }
@@ -71,11 +71,11 @@ pub(crate) fn has_quorum(env: RestContext<'_>) -> bool {
 
 /// Whether a reachable API server can forward a request to the metrics server.
 pub(crate) fn reaches_metrics_server(env: RestContext<'_>) -> bool {
-    is_reached_by_server(env, slot(env, ActorRole::Metrics))
+    is_reachable_from_server(env, slot(env, ActorRole::Metrics))
 }
 
 /// Whether a reachable API server can connect to a process.
-pub(crate) fn is_reached_by_server(env: RestContext<'_>, process: Slot) -> bool {
+pub(crate) fn is_reachable_from_server(env: RestContext<'_>, process: Slot) -> bool {
     reachable_servers(env).any(|(_, server)| can_reach(env, server, process))
 }
 

@@ -32,8 +32,7 @@ pub(crate) struct AuthenticatedUser {
     pub groups: Vec<String>,
 }
 
-/// The users that a kubeconfig for this plan has a context for: the administrator, then the user of
-/// each `use_context` step.
+/// The kubeconfig users for this plan: the administrator, then the user of each `use_context` step.
 pub fn contexts(plan: &Plan) -> Vec<String> {
     let mut users = vec![ADMIN.to_owned()];
     for step in &plan.steps {

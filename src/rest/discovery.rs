@@ -21,7 +21,7 @@ const AGGREGATED_KIND: &str = "APIGroupDiscoveryList";
 const VERBS: [&str; 8] =
     ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
-/// The built-in groups in the order of their priority, by which kubectl resolves an ambiguous name.
+/// The built-in groups in priority order, which kubectl uses to resolve ambiguous names.
 ///
 /// Source: kubernetes/kubernetes:pkg/controlplane/apiserver/aggregator.go.
 const GROUP_ORDER: &str = "apiregistration apps events authentication authorization autoscaling \
@@ -46,9 +46,10 @@ struct DiscoveryEntry {
 
 impl DiscoveryEntry {
     fn from_resource(resource: ServedResource) -> DiscoveryEntry {
-        let has = |verb: &&str| resource.kind != Kind::Namespace || *verb != "deletecollection";
+        let is_supported =
+            |verb: &&str| resource.kind != Kind::Namespace || *verb != "deletecollection";
         DiscoveryEntry {
-            verbs: VERBS.into_iter().filter(has).collect(),
+            verbs: VERBS.into_iter().filter(is_supported).collect(),
             group: resource.group,
             version: resource.version,
             plural: resource.plural,
@@ -211,7 +212,7 @@ fn by_version(entries: &[DiscoveryEntry]) -> impl Iterator<Item = &[DiscoveryEnt
     entries.chunk_by(|left, right| left.group == right.group && left.version == right.version)
 }
 
-/// `/api` and the path below it.
+/// Serves `/api` and its subpaths.
 pub(crate) fn serve_core_group(
     env: RestContext<'_>,
     path: &[&str],
@@ -231,7 +232,7 @@ pub(crate) fn serve_core_group(
     }
 }
 
-/// `/apis` and the paths below it.
+/// Serves `/apis` and its subpaths.
 pub(crate) fn serve_named_groups(
     env: RestContext<'_>,
     path: &[&str],
@@ -328,7 +329,7 @@ pub(crate) fn root_paths(env: RestContext<'_>) -> Response {
     Response::json(200, &json!({"paths": paths}))
 }
 
-/// `/openapi/v3` and the documents below it.
+/// Serves `/openapi/v3` and its documents.
 pub(crate) fn open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<Response, Response> {
     let describe = |resource: ServedResource| openapi::OpenApiResource {
         custom_schema: matches!(resource.kind, Kind::Custom(_)).then(|| {
@@ -358,8 +359,8 @@ pub(crate) fn open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<Respons
 
 /// `/openapi/v2`: a document without definitions.
 ///
-/// kubectl asks for it when version 3 lacks a kind, and reports "no matches for kind" only if it
-/// gets one. An empty protobuf message has no bytes.
+/// kubectl requests it when a kind is missing from v3, and reports "no matches for kind" only if the request
+/// succeeds. An empty protobuf message has no bytes.
 pub(crate) fn open_api_v2(env: RestContext<'_>, accept: &str) -> Response {
     if accept.contains("+protobuf") {
         let content_type = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf".to_owned();

@@ -11,7 +11,7 @@ use prova_engine::wire::etcd::{KeyRange, KeyValue, Revision};
 use crate::RestContext;
 use crate::resource_routing::ResourceRoute;
 
-/// etcd's data at the current moment.
+/// A read-only view of etcd's current data.
 #[derive(Clone, Copy)]
 pub(crate) struct EtcdReader<'a> {
     versions: &'a KeyVersions,
@@ -45,7 +45,7 @@ impl<'a> EtcdReader<'a> {
         self.versions.get_at(&etcd_keys::key(kind, key), revision).map(|kv| &**kv)
     }
 
-    /// Whether there is an object of a kind.
+    /// Whether any object of this kind exists.
     pub(crate) fn has_any(self, kind: Kind) -> bool {
         let range = KeyRange::prefix(etcd_keys::prefix(kind));
         self.range(&range, self.revision).next().is_some()

@@ -4,16 +4,16 @@
 //! revisions and have no side effects. Writes are returned to the caller, which journals them and sends them
 //! through the simulated API server.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `request_pipeline` | the way of a request: availability, authentication, authorization, handler |
+//! | `request_pipeline` | request stages: availability, authentication, authorization, handler |
 //! | `api_server_reachability` | whether clients reach an API server, and whether etcd has a quorum |
 //! | `auth` | authentication and authorization of a caller |
 //! | `request_info` `resource_routing` | parsing of a request's path and query; the resource that it names |
 //! | `served_resources` | the served resources: built-in ones and those of CustomResourceDefinitions |
 //! | `discovery` `version` `health` | discovery and OpenAPI documents; version and health endpoints |
-//! | `content_negotiation` | the header `Accept` |
-//! | `etcd_reads` | etcd's revisions as objects |
+//! | `content_negotiation` | the `Accept` header |
+//! | `etcd_reads` | reading objects from etcd |
 //! | `selectors` `list_options` | label and field selectors; the other options of lists and watches |
 //! | `read` `watch` | the verbs get, list and watch |
 //! | `render_response` `table_columns` | objects as JSON, as metadata and as Tables |
@@ -58,7 +58,7 @@ pub use auth::contexts;
 pub use request_pipeline::handle;
 pub use write::{CompletedWrite, InFlight, PreparedWrite, documents, prepare};
 
-/// The cluster that requests are answered from.
+/// The cluster state used to serve requests.
 #[derive(Clone, Copy)]
 pub struct RestContext<'a> {
     /// The simulation at the current moment.
@@ -71,7 +71,7 @@ pub struct RestContext<'a> {
 
 /// The outcome of a request.
 #[derive(Clone, Debug)]
-pub enum Handled {
+pub enum RequestOutcome {
     /// A complete response.
     Response(Response),
     /// The head of a response, with an empty body, and the stream that produces the body.
@@ -112,8 +112,7 @@ impl ResponseStream {
         }
     }
 
-    /// The last bytes of a stream whose run was rewound: a watch ends with 410, so that its client
-    /// lists again.
+    /// Returns the final bytes of a stream after a rewind. A watch ends with 410, so that its client relists.
     pub fn expire(&self) -> Vec<u8> {
         match &self.0 {
             StreamSource::Watch(watch) => watch.expire(),

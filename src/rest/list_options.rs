@@ -11,10 +11,10 @@ use crate::status_responses;
 
 const MATCH: &str = "resourceVersionMatch";
 
-/// Where the next page of a list begins.
+/// The start of the next page of a list.
 #[derive(Clone, Debug)]
 pub(crate) struct ContinueToken {
-    /// The revision of the first page; 0 stands for the newest one.
+    /// The revision of the first page; 0 means the latest.
     pub(crate) revision: Revision,
     /// The first key of the page, without the collection's prefix.
     pub(crate) start: String,
@@ -42,7 +42,7 @@ impl ContinueToken {
 /// The options of a list or a watch, apart from the selectors.
 #[derive(Clone, Debug)]
 pub(crate) struct ListOptions {
-    /// None asks for the most recent state, 0 for any.
+    /// `None` requests the most recent state, and 0 accepts any version.
     pub(crate) resource_version: Option<Revision>,
     /// Whether a list must be at exactly that version.
     pub(crate) is_exact: bool,

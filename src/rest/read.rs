@@ -1,4 +1,4 @@
-//! The verbs get and list.
+//! Handles get and list requests.
 //!
 //! Source: kubernetes.io/docs/reference/using-api/api-concepts, "Semantics for get and list".
 
@@ -12,18 +12,18 @@ use crate::list_options::{self, ContinueToken, ListOptions};
 use crate::render_response::ResponseFormat;
 use crate::resource_routing::ResourceRoute;
 use crate::selectors::RequestSelectors;
-use crate::{Handled, RestContext, api_server_reachability, status_responses};
+use crate::{RequestOutcome, RestContext, api_server_reachability, status_responses};
 
 /// Reads one object, or one of its subresources.
 pub(crate) fn get(
     env: RestContext<'_>,
     route: &ResourceRoute,
     request: &Request,
-) -> Result<Handled, Response> {
+) -> Result<RequestOutcome, Response> {
     let format = ResponseFormat::negotiate(request, &route.query, false)?;
     let storage = EtcdReader::new(env);
     match list_options::resource_version(&route.query)? {
-        None if !api_server_reachability::has_quorum(env) => return Ok(Handled::Hangs),
+        None if !api_server_reachability::has_quorum(env) => return Ok(RequestOutcome::Hangs),
         Some(requested) if requested > storage.revision => {
             return Err(status_responses::too_large_version(requested, storage.revision));
         }
@@ -37,7 +37,7 @@ pub(crate) fn get(
         "scale" => format.render_scale(env, &route.resource, &object)?,
         _ => format.render_object(env, &route.resource, &object),
     };
-    Ok(Handled::Response(Response::json(200, &body)))
+    Ok(RequestOutcome::Response(Response::json(200, &body)))
 }
 
 /// Reads one page of a collection.
@@ -45,13 +45,13 @@ pub(crate) fn list(
     env: RestContext<'_>,
     route: &ResourceRoute,
     request: &Request,
-) -> Result<Handled, Response> {
+) -> Result<RequestOutcome, Response> {
     let format = ResponseFormat::negotiate(request, &route.query, true)?;
     let options = ListOptions::parse(&route.query, false)?;
     let selectors = RequestSelectors::parse(&route.resource, &route.query)?;
     let is_cached = options.resource_version.is_some() && !options.is_exact;
     if !is_cached && !api_server_reachability::has_quorum(env) {
-        return Ok(Handled::Hangs);
+        return Ok(RequestOutcome::Hangs);
     }
     let storage = EtcdReader::new(env);
     let revision = list_revision(storage, &options)?;
@@ -69,7 +69,7 @@ pub(crate) fn list(
             metadata["remainingItemCount"] = (1 + selected.count()).into();
         }
     }
-    Ok(Handled::Response(format.render_list(env, &route.resource, metadata, &objects)))
+    Ok(RequestOutcome::Response(format.render_list(env, &route.resource, metadata, &objects)))
 }
 
 /// Lists the current objects that match the route's selectors.
@@ -111,7 +111,7 @@ fn list_revision(storage: EtcdReader<'_>, options: &ListOptions) -> Result<Revis
     }
 }
 
-/// 410, with a token that continues at the newest revision.
+/// Builds a 410 response with a token that continues at the latest revision.
 ///
 /// Source: kubernetes/apiserver:pkg/storage/etcd3/errors.go `handleCompactedErrorForPaging`.
 fn expired_token(page: &ContinueToken) -> Response {

@@ -1,4 +1,4 @@
-//! Renders objects and lists as the client asks: whole, as metadata, or as a Table.
+//! Renders objects and lists in the requested form: full, metadata only, or Table.
 //!
 //! Source: kubernetes/apiserver:pkg/endpoints/handlers/response.go `transformResponseObject`.
 
@@ -169,7 +169,7 @@ impl ResponseFormat {
         if !self.is_table() {
             return self.apply_shape(self.shape, object);
         }
-        // A Table has no annotations; its row carries the one that ends the initial events.
+        // A Table has no annotations, so a row carries the initial-events-end annotation.
         let row = metadata.get("annotations").map(|_| self.render_row(Vec::new(), || object));
         let metadata = json!({"resourceVersion": metadata["resourceVersion"]});
         self.render_table(&metadata, &Value::Null, row.as_slice())

@@ -59,7 +59,7 @@ pub(crate) struct RequestInfo {
     pub(crate) has_suffix: bool,
     /// Whether the path is under `namespaces/NAME`.
     pub(crate) is_in_namespace: bool,
-    /// The one name that the field selector of a list or watch allows.
+    /// The object name that the field selector of a list or watch requires.
     selected_name: String,
 }
 
@@ -121,7 +121,7 @@ impl RequestInfo {
         }
     }
 
-    /// The attributes that the authorizers decide on.
+    /// The request attributes used for authorization.
     pub(crate) fn access(&self) -> AccessAttributes<'_> {
         AccessAttributes {
             verb: &self.verb,

@@ -9,26 +9,26 @@ use crate::auth::{self, AuthenticatedUser};
 use crate::request_info::RequestInfo;
 use crate::resource_routing::{self, ResourceRoute};
 use crate::{
-    Handled, RestContext, content_negotiation, discovery, health, pods, read, resource_metrics,
-    reviews, status_responses, version, watch,
+    RequestOutcome, RestContext, content_negotiation, discovery, health, pods, read,
+    resource_metrics, reviews, status_responses, version, watch,
 };
 
-/// Answers a request from the current state of the cluster, which it does not change.
-pub fn handle(env: RestContext<'_>, request: &Request) -> Handled {
+/// Handles a request without modifying the cluster.
+pub fn handle(env: RestContext<'_>, request: &Request) -> RequestOutcome {
     match api_server_reachability::connection(env) {
-        ApiConnectivity::Refused => return Handled::Refused,
-        ApiConnectivity::Hangs => return Handled::Hangs,
+        ApiConnectivity::Refused => return RequestOutcome::Refused,
+        ApiConnectivity::Hangs => return RequestOutcome::Hangs,
         ApiConnectivity::Open => {}
     }
     match dispatch(env, request) {
-        Ok(Handled::Response(response)) | Err(response) => {
-            Handled::Response(content_negotiation::encode(&request.accept, response))
+        Ok(RequestOutcome::Response(response)) | Err(response) => {
+            RequestOutcome::Response(content_negotiation::encode(&request.accept, response))
         }
         Ok(other) => other,
     }
 }
 
-fn dispatch(env: RestContext<'_>, request: &Request) -> Result<Handled, Response> {
+fn dispatch(env: RestContext<'_>, request: &Request) -> Result<RequestOutcome, Response> {
     let user = auth::authenticate(env, &request.caller)?;
     let target = RequestInfo::parse(request);
     let route = resource_routing::resolve_target(env, &target);
@@ -56,8 +56,8 @@ fn write(
     env: RestContext<'_>,
     route: ResourceRoute,
     request: &Request,
-) -> Result<Handled, Response> {
-    crate::write::normalize(env, route, request).map(Handled::Write)
+) -> Result<RequestOutcome, Response> {
+    crate::write::normalize(env, route, request).map(RequestOutcome::Write)
 }
 
 fn read(
@@ -65,7 +65,7 @@ fn read(
     route: ResourceRoute,
     target: &RequestInfo,
     request: &Request,
-) -> Result<Handled, Response> {
+) -> Result<RequestOutcome, Response> {
     let warning = route.resource.deprecation_warning(env);
     let mut handled = match (target.verb.as_str(), route.subresource.as_str()) {
         (_, "log" | "exec") => pods::handle(env, &route)?,
@@ -74,7 +74,9 @@ fn read(
         ("list", _) => read::list(env, &route, request)?,
         _ => read::get(env, &route, request)?,
     };
-    if let Handled::Response(response) | Handled::ResponseStream(response, _) = &mut handled {
+    if let RequestOutcome::Response(response) | RequestOutcome::ResponseStream(response, _) =
+        &mut handled
+    {
         response.warnings.extend(warning);
     }
     Ok(handled)
@@ -86,7 +88,7 @@ fn handle_unstored(
     user: &AuthenticatedUser,
     target: &RequestInfo,
     request: &Request,
-) -> Option<Result<Handled, Response>> {
+) -> Option<Result<RequestOutcome, Response>> {
     let response = match (target.group.as_str(), target.version.as_str()) {
         _ if target.plural.is_empty() => handle_non_resource(env, target, request),
         ("", "v1") if target.plural == "bindings" && target.name.is_empty() => {
@@ -97,7 +99,7 @@ fn handle_unstored(
         }
         _ => reviews::handle(env, user, target, request)?,
     };
-    Some(response.map(Handled::Response))
+    Some(response.map(RequestOutcome::Response))
 }
 
 fn handle_non_resource(
@@ -121,12 +123,12 @@ fn handle_non_resource(
     if request.method == "GET" { Ok(response) } else { Err(status_responses::method_not_allowed()) }
 }
 
-/// The resource `bindings` is the older path of `pods/binding`; the pod's name is in the body.
+/// Handles `bindings`, the legacy form of `pods/binding`. The pod name is in the body.
 fn bind(
     env: RestContext<'_>,
     target: &RequestInfo,
     request: &Request,
-) -> Result<Handled, Response> {
+) -> Result<RequestOutcome, Response> {
     if target.verb != "create" || !target.is_in_namespace {
         return Err(status_responses::method_not_allowed());
     }

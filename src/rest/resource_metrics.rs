@@ -49,7 +49,7 @@ impl MetricsUsage {
 /// A NodeMetrics or PodMetrics, and its total.
 type MetricsItem = (Value, MetricsUsage);
 
-/// Answers an authorized request; none if the path is not served.
+/// Handles an authorized request. Returns `None` if the path is not served.
 pub(crate) fn handle(
     env: RestContext<'_>,
     target: &RequestInfo,
@@ -113,7 +113,7 @@ fn serve_metrics(
     Ok(Response::json(200, &body))
 }
 
-/// The pods of a namespace, or of all, that have a sample.
+/// The pods with a metrics sample, in one namespace or all.
 fn sampled_pods(
     env: RestContext<'_>,
     server: &MetricsServer,

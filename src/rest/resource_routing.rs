@@ -28,7 +28,7 @@ impl ResourceRoute {
     }
 }
 
-/// The route of a request.
+/// Resolves a request to its route.
 ///
 /// Errors: 404 for an unknown path, 405 for an unsupported method.
 pub(crate) fn resolve(env: RestContext<'_>, request: &Request) -> Result<ResourceRoute, Response> {

@@ -157,7 +157,7 @@ fn subject_user(spec: &Value) -> Result<AuthenticatedUser, Response> {
     Ok(user)
 }
 
-/// A LocalSubjectAccessReview reveals nothing beyond its own namespace.
+/// A LocalSubjectAccessReview is restricted to its own namespace.
 fn check_namespace(target: &RequestInfo, spec: &Value) -> Result<(), Response> {
     let (resource, other) = (&spec["resourceAttributes"], &spec["nonResourceAttributes"]);
     let namespace = text(resource, "namespace");

@@ -61,7 +61,7 @@ pub(crate) struct RequestSelectors {
 }
 
 impl RequestSelectors {
-    /// The selectors of a query for a stored resource.
+    /// Parses the selectors of a request for a stored resource.
     ///
     /// Errors: 400 for a malformed selector or an unsupported field.
     pub(crate) fn parse(
@@ -73,7 +73,7 @@ impl RequestSelectors {
         Ok(selectors)
     }
 
-    /// The selectors of a query that can select by metadata only.
+    /// Parses the selectors of a request that supports only metadata fields.
     pub(crate) fn parse_for_metadata(query: &QueryParams) -> Result<RequestSelectors, Response> {
         let selectors = RequestSelectors::parse_unchecked(query)?;
         let unknown = selectors.fields.iter().find(|term| !is_metadata(&term.field));
@@ -201,8 +201,8 @@ fn check_field(resource: &ServedResource, field: &str) -> Result<(), Response> {
     }
 }
 
-/// The value of a selectable field. `json` caches the object's JSON, which pods and Events do not
-/// need: there are too many of them to serialise.
+/// The value of a selectable field. `json` caches the object's JSON. Pods and Events are read directly,
+/// because there are too many to serialise.
 fn field_value<'a>(object: &'a Object, field: &str, json: &mut Option<Value>) -> Cow<'a, str> {
     match field {
         "metadata.name" => return object.meta().name.as_str().into(),

@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::RestContext;
 use crate::etcd_reads::EtcdReader;
 
-/// One kind in one served version.
+/// A resource in one served API version.
 #[derive(Clone, Debug)]
 pub(crate) struct ServedResource {
     /// The storage kind. A custom kind uses the served version.
@@ -29,7 +29,7 @@ pub(crate) struct ServedResource {
     pub(crate) categories: Vec<String>,
 }
 
-/// The versions in which built-in kinds are served besides the stored one.
+/// Additional served versions of built-in kinds.
 const OTHER_VERSIONS: [(Kind, &str); 2] =
     [(Kind::HorizontalPodAutoscaler, "autoscaling/v1"), (Kind::Event, "events.k8s.io/v1")];
 
@@ -75,7 +75,6 @@ const CATEGORIES: [(&str, &str); 2] = [
 ];
 
 impl ServedResource {
-    /// The value of `apiVersion`.
     pub(crate) fn api_version(&self) -> String {
         api_version(&self.group, &self.version)
     }
@@ -86,7 +85,7 @@ impl ServedResource {
         format!("{}{dot}{}", self.plural, self.group)
     }
 
-    /// The warning that requests for a deprecated version get.
+    /// The warning returned for requests to a deprecated version.
     pub(crate) fn deprecation_warning(&self, env: RestContext<'_>) -> Option<String> {
         if self.kind == Kind::Endpoints && minor_version(env) >= 33 {
             let text =
@@ -98,7 +97,7 @@ impl ServedResource {
         Some(version["deprecationWarning"].as_str().map_or_else(default, str::to_owned))
     }
 
-    /// A kind that needs no CustomResourceDefinition, in one of its versions.
+    /// Builds the resource for a kind that needs no CRD.
     pub(crate) fn from_kind(kind: Kind, api_version: &str) -> ServedResource {
         let (group, version) = split_api_version(api_version);
         let listed_in = |table: &'static [(&'static str, &'static str)]| {
@@ -125,7 +124,7 @@ impl ServedResource {
         }
     }
 
-    /// The kind of a CustomResourceDefinition in one entry of its `spec.versions`.
+    /// Builds the resource for one entry of a CRD's `spec.versions`.
     fn from_crd(crd: &Unstructured, definition: &Value) -> Option<ServedResource> {
         let text = |pointer: &str| crd.at(pointer)?.as_str().filter(|text| !text.is_empty());
         let texts = |pointer: &str| {
@@ -135,7 +134,7 @@ impl ServedResource {
         let (group, version) = (text("/spec/group")?, definition["name"].as_str()?);
         let (kind, plural) = (text("/spec/names/kind")?, text("/spec/names/plural")?);
         let namespaced = text("/spec/scope") == Some("Namespaced");
-        let has = |name: &&str| definition["subresources"][*name].is_object();
+        let has_subresource = |name: &&str| definition["subresources"][*name].is_object();
         let api_version = api_version(group, version);
         Some(ServedResource {
             kind: Kind::Custom(CustomKind::defined(&api_version, kind, plural, namespaced)),
@@ -146,7 +145,7 @@ impl ServedResource {
             namespaced,
             schema: Schema::custom(definition.pointer("/schema/openAPIV3Schema")),
             definition: Some(definition.clone()),
-            subresources: ["scale", "status"].into_iter().filter(has).collect(),
+            subresources: ["scale", "status"].into_iter().filter(has_subresource).collect(),
             singular: text("/spec/names/singular").map_or(kind.to_ascii_lowercase(), str::to_owned),
             list_kind: text("/spec/names/listKind").map_or(format!("{kind}List"), str::to_owned),
             short_names: texts("/spec/names/shortNames"),
@@ -160,7 +159,6 @@ pub(crate) fn api_version(group: &str, version: &str) -> String {
     if group.is_empty() { version.to_owned() } else { format!("{group}/{version}") }
 }
 
-/// The group and the version in an `apiVersion`.
 pub(crate) fn split_api_version(api_version: &str) -> (&str, &str) {
     api_version.split_once('/').unwrap_or(("", api_version))
 }
@@ -171,7 +169,6 @@ pub(crate) fn minor_version(env: RestContext<'_>) -> u32 {
     version.rsplit('.').next().and_then(|minor| minor.parse().ok()).unwrap_or_default()
 }
 
-/// The verbs of a subresource.
 pub(crate) fn subresource_verbs(subresource: &str) -> &'static [&'static str] {
     match subresource {
         "binding" | "eviction" | "token" => &["create"],
@@ -208,9 +205,9 @@ pub(crate) fn find(
 
 /// Every served resource: the built-in ones, then the custom ones.
 pub(crate) fn all(env: RestContext<'_>) -> Vec<ServedResource> {
-    let known = built_in(env).chain(gateway_kinds_without_crd(EtcdReader::new(env)));
+    let kinds = built_in(env).chain(gateway_kinds_without_crd(EtcdReader::new(env)));
     let mut all: Vec<ServedResource> =
-        known.map(|(kind, served)| ServedResource::from_kind(kind, served)).collect();
+        kinds.map(|(kind, served)| ServedResource::from_kind(kind, served)).collect();
     for object in env.sim.world().stored(Kind::CustomResourceDefinition) {
         if let Object::Stored(crd) = object {
             all.extend(

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::resource_routing::ResourceRoute;
 
-/// The body of a failure; `details` may be null.
+/// Builds a failure `Status` body. `details` may be null.
 pub(crate) fn body(code: u16, reason: &str, message: &str, details: Value) -> Value {
     let mut status = json!({
         "kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure",
@@ -21,12 +21,11 @@ pub(crate) fn body(code: u16, reason: &str, message: &str, details: Value) -> Va
     status
 }
 
-/// A failure with details.
 pub(crate) fn failure(code: u16, reason: &str, message: &str, details: Value) -> Response {
     Response::json(code, &body(code, reason, message, details))
 }
 
-/// A response of plain text.
+/// Builds a plain-text response.
 pub(crate) fn text(status: u16, text: impl Into<String>) -> Response {
     let content_type = "text/plain; charset=utf-8".to_owned();
     Response { status, content_type, body: text.into().into_bytes(), ..Response::default() }
@@ -69,7 +68,7 @@ pub(crate) fn not_acceptable(message: &str) -> Response {
 
 /// 400 for a subresource that needs a real process or a real network.
 ///
-/// kubectl prints the message of a 400, also when it has asked to upgrade the connection.
+/// kubectl prints the message of a 400 even for a connection upgrade request.
 pub(crate) fn not_simulated(route: &ResourceRoute) -> Response {
     let ResourceRoute { resource, subresource, .. } = route;
     bad_request(&format!(
@@ -211,7 +210,7 @@ fn parse_subject(message: &str) -> Option<(&str, &str)> {
     Some((resource, name))
 }
 
-/// The cause of an `Invalid` that has only a message: kubectl prints the causes, not the message.
+/// Derives a cause from the message of an `Invalid` status, because kubectl prints only causes.
 fn single_cause(message: &str) -> Option<Value> {
     let (_, error) = message.split_once(" is invalid: ")?;
     let (field, message) = error.split_once(": ")?;

@@ -51,11 +51,11 @@ const BOOLEANS: [&str; 7] = [
     "Suspend",
 ];
 
-/// The kinds whose columns are all strings, although some have the name of a numeric one.
+/// Kinds whose columns are all strings, even those named like numeric columns.
 const ONLY_STRINGS: [Kind; 4] =
     [Kind::Pod, Kind::Deployment, Kind::StatefulSet, Kind::DeviceTaintRule];
 
-/// One column definition. kubectl puts the kind before cells of the format `name`.
+/// Builds a column definition. kubectl prefixes cells in the `name` format with the kind.
 pub(crate) fn column(name: &str, kind: &str, priority: i64) -> Value {
     let format = if name == "Name" { "name" } else { "" };
     json!({"name": name, "type": kind, "format": format, "description": "", "priority": priority})

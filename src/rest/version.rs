@@ -10,7 +10,7 @@ pub(crate) fn git_version(env: RestContext<'_>) -> String {
     format!("v{}.0", env.plan.cluster.kubernetes)
 }
 
-/// Typed clients require every field, also those that describe the build of a Go program.
+/// Typed clients require every field, including the Go build information.
 ///
 /// Source: kubernetes/apimachinery:pkg/version/types.go `Info`.
 pub(crate) fn version(env: RestContext<'_>) -> Response {

@@ -1,4 +1,4 @@
-//! The verb watch: turns etcd's changes into watch events.
+//! Handles watch requests by converting etcd changes to watch events.
 //!
 //! Source: kubernetes/apiserver:pkg/storage/cacher/cache_watcher.go `convertToWatchEvent`.
 
@@ -17,15 +17,16 @@ use crate::render_response::ResponseFormat;
 use crate::resource_routing::ResourceRoute;
 use crate::selectors::RequestSelectors;
 use crate::served_resources::ServedResource;
-use crate::{Handled, ResponseStream, RestContext, StreamChunk, StreamSource, status_responses};
+use crate::{
+    RequestOutcome, ResponseStream, RestContext, StreamChunk, StreamSource, status_responses,
+};
 
-/// A chunk ends with the first revision that takes it beyond this size. Unit: bytes.
+/// The soft size limit of a chunk, in bytes. Chunks end on revision boundaries.
 const CHUNK_SIZE: usize = 256 * 1024;
 
 /// Source: kubernetes/apiserver:pkg/storage/cacher/cacher.go `defaultBookmarkFrequency`.
 const BOOKMARK_PERIOD: Span = Span::secs(60);
 
-/// An open watch.
 #[derive(Clone, Debug)]
 pub(crate) struct WatchStream {
     resource: ServedResource,
@@ -51,7 +52,7 @@ pub(crate) fn open(
     env: RestContext<'_>,
     route: ResourceRoute,
     request: &Request,
-) -> Result<Handled, Response> {
+) -> Result<RequestOutcome, Response> {
     let format = ResponseFormat::negotiate(request, &route.query, false)?;
     let options = ListOptions::parse(&route.query, true)?;
     let mut selectors = RequestSelectors::parse(&route.resource, &route.query)?;
@@ -59,7 +60,7 @@ pub(crate) fn open(
         selectors.require_name(&route.name);
     }
     if options.resource_version.is_none() && !api_server_reachability::has_quorum(env) {
-        return Ok(Handled::Hangs);
+        return Ok(RequestOutcome::Hangs);
     }
     let newest = EtcdReader::new(env).revision;
     let requested = options.resource_version.filter(|version| *version > 0);
@@ -80,7 +81,7 @@ pub(crate) fn open(
         is_closed: false,
     };
     let head = Response { status: 200, content_type: JSON.to_owned(), ..Response::default() };
-    Ok(Handled::ResponseStream(head, ResponseStream(StreamSource::Watch(Box::new(watch)))))
+    Ok(RequestOutcome::ResponseStream(head, ResponseStream(StreamSource::Watch(Box::new(watch)))))
 }
 
 impl WatchStream {

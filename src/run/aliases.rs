@@ -19,6 +19,7 @@ pub(crate) mod lab {
     pub use crate::lab::HostContainers as Aboard;
     pub use crate::lab::HostFailure as Fallen;
     pub use crate::lab::OperatingCost as Kept;
+    pub use crate::lab::check_access as can;
     pub use crate::lab::{
         CommandFailure as Failure, ControlPlaneOutage as Halt, DigestDivergence as Difference,
         DigestRecording as Recording, DistributionSummary as Distribution,

@@ -9,7 +9,7 @@ pub mod narration;
 
 pub use prova_observe as observe;
 
-// The lower layers, so that every module has the same path wherever it is used.
+// Import the lower layers so that module paths are the same in every package.
 pub use prova_intake::{
     api, apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kernel, kubectl,
     kubelet, metrics, programs, proxy, raft, runtime, scenario, scheduler, texts, traffic, wire,

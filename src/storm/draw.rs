@@ -1,4 +1,4 @@
-//! Random choices for plans, and each run's own mix of the registered faults.
+//! Random sampling helpers and the per-run fault mix.
 //!
 //! Each run disables about half of the fault kinds, so that the rest interact more often than in a uniform
 //! mix.
@@ -30,12 +30,12 @@ pub(super) fn with_probability(rng: &mut Stream, percent: u32) -> bool {
     rng.happens(percent * 10_000)
 }
 
-/// A whole millisecond within `length` after `start`.
+/// A random time within `length` after `start`, in whole milliseconds.
 pub(super) fn random_time(rng: &mut Stream, start: Span, length: Span) -> Span {
     start + Span::millis(rng.below(length.as_millis().max(1)))
 }
 
-/// The faults of one run.
+/// The fault kinds and targets enabled for one run.
 #[derive(Debug)]
 pub(super) struct FaultMix {
     targets: FaultTargets,

@@ -5,15 +5,15 @@
 //!
 //! To add a kind, write its file or folder and add a line to [`KINDS`].
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `plan` | what a kind draws: a setup, steps, and the checks at the end |
-//! | `draw` | random choices; a mix of all registered faults |
-//! | `scenario_text` | a plan as a commented scenario |
-//! | `runner` | plays a plan, and finds its violations and rare situations |
-//! | `shrink` | the smallest plan that violates the same property |
-//! | `cluster` | the kind that checks Kubernetes' own guarantees |
-//! | `etcd` | the kind that checks Raft and etcd |
+//! | `plan` | the generated setup, steps and final checks |
+//! | `draw` | random sampling and the fault mix |
+//! | `scenario_text` | renders a plan as a commented scenario |
+//! | `runner` | runs a plan and collects violations and rare situations |
+//! | `shrink` | minimizes a failing plan |
+//! | `cluster` | the storm that checks Kubernetes guarantees |
+//! | `etcd` | the storm that checks Raft and etcd |
 //!
 //! Layer: 7
 //! Imports: kernel, api, wire, scenario, observe, lab, texts
@@ -39,7 +39,7 @@ pub use plan::StormPlan;
 pub use runner::{StormSeedResult, StormViolation};
 pub use shrink::{Counterexample, shrink};
 
-/// All kinds, in the order of the help.
+/// All storm kinds, in the order shown in the help.
 pub const KINDS: &[StormKind] = &[etcd::KIND, cluster::KIND];
 
 #[derive(Debug)]
@@ -58,7 +58,6 @@ pub struct StormKind {
 pub struct RareSituation {
     /// A stable identifier.
     pub name: &'static str,
-    /// The description.
     pub text: LocalizedText,
     /// Whether a run reached this situation.
     is_reached: fn(&Run) -> bool,
@@ -70,7 +69,7 @@ pub struct Storm {
     pub kind: &'static StormKind,
     /// The length of the fault injection window.
     pub time: Span,
-    /// The settings that switch bugs on, as `--set` takes them.
+    /// The settings that inject bugs, in `--set` syntax.
     pub bugs: Vec<String>,
 }
 

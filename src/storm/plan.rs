@@ -1,4 +1,4 @@
-//! The plan of one run of a storm.
+//! The generated plan for one storm run.
 
 use std::fmt::Debug;
 use std::sync::Arc;
@@ -10,19 +10,19 @@ use crate::scenario::steps::{Action, StepEffect};
 #[derive(Clone, Debug)]
 pub struct StormPlan {
     pub(super) seed: u64,
-    /// The settings that switch bugs on, as `name=value`.
+    /// The settings that inject bugs, as `name=value`.
     pub(super) bugs: Vec<String>,
     pub(super) setup: Arc<dyn StormSetup>,
-    /// Faults and user actions, in the order of time. Shrinking may drop, weaken or move any of them.
+    /// Faults and user actions, sorted by time. Shrinking may drop, weaken or move any of them.
     pub(super) steps: Vec<StormStep>,
     pub(super) timeout: ConvergenceTimeout,
     /// Ends the run at this time, before the [`RecoveryPhase`] completes.
     pub(super) cut_at: Option<Span>,
 }
 
-/// A kind's topology, settings and load.
+/// The topology, settings and load of a storm.
 pub(super) trait StormSetup: Debug + Send + Sync {
-    /// The fields of the scenario's `cluster_fields` except `settings`, one each: `etcd: 3`.
+    /// The fields of the scenario's cluster section except `settings`, such as `etcd: 3`.
     fn cluster_fields(&self) -> Vec<String>;
 
     /// Names and values for `settings`.
@@ -33,14 +33,14 @@ pub(super) trait StormSetup: Debug + Send + Sync {
         Vec::new()
     }
 
-    /// Further fields of the scenario, one each: `apply: […]`.
+    /// Additional scenario fields, such as `apply: […]`.
     fn load_fields(&self) -> Vec<String>;
 
-    /// No step comes before this time.
+    /// The earliest time of a step.
     fn start(&self) -> Span;
 
     /// The recovery phase. It is derived from `steps`, so that shrinking cannot drop it.
-    fn ending(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase;
+    fn recovery_phase(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase;
 
     /// Smaller setups, most aggressive first. The shrinker skips those that lack a step's target.
     fn shrink_candidates(&self) -> Vec<Arc<dyn StormSetup>>;
@@ -64,10 +64,10 @@ pub(super) struct RecoveryPhase {
     pub(super) until: Span,
 }
 
-/// A property, as an expectation of the scenario.
+/// A property check, written as a scenario expectation.
 #[derive(Clone, Debug)]
 pub(super) struct PropertyCheck {
-    /// The stable name under which it is reported.
+    /// The stable name used in reports.
     pub(super) property: &'static str,
     /// The expectation without its window and its closing parenthesis: `always(that: leader(etcd)`.
     pub(super) call: String,
@@ -113,15 +113,15 @@ impl StormPlan {
     }
 
     /// The recovery phase, truncated at `cut_at`.
-    pub(super) fn ending(&self) -> RecoveryPhase {
-        let mut ending = self.setup.ending(&self.steps, self.timeout);
-        let until = self.cut_at.map_or(ending.until, |cut| cut.min(ending.until));
-        ending.steps.retain(|step| step.at <= until);
-        ending.checks.retain(|check| check.from < until);
-        for check in &mut ending.checks {
+    pub(super) fn recovery_phase(&self) -> RecoveryPhase {
+        let mut recovery_phase = self.setup.recovery_phase(&self.steps, self.timeout);
+        let until = self.cut_at.map_or(recovery_phase.until, |cut| cut.min(recovery_phase.until));
+        recovery_phase.steps.retain(|step| step.at <= until);
+        recovery_phase.checks.retain(|check| check.from < until);
+        for check in &mut recovery_phase.checks {
             check.until.take_if(|end| *end >= until);
         }
-        RecoveryPhase { until, ..ending }
+        RecoveryPhase { until, ..recovery_phase }
     }
 }
 

@@ -19,7 +19,7 @@ use super::scenario_text::{self, ScenarioAnnotations};
 /// The maximum time that a run continues after a violation.
 const CHECK_INTERVAL: Span = Span::secs(1);
 
-/// The result of one seed. It is the same in every language, and shards store it.
+/// The language-independent result of one seed, as stored in shards.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename = "Played")]
 pub struct StormSeedResult {
@@ -35,7 +35,6 @@ pub struct StormSeedResult {
     pub violation: Option<StormViolation>,
 }
 
-/// A property that did not hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename = "Violation")]
 pub struct StormViolation {
@@ -54,7 +53,7 @@ impl StormViolation {
     }
 }
 
-/// A plan after its run.
+/// A plan and the results of running it.
 pub(super) struct PlanRun {
     /// The plan, with the convergence timeout that was finally used.
     pub(super) plan: StormPlan,
@@ -84,7 +83,7 @@ pub(super) fn load(plan: &StormPlan) -> Result<scenario::Plan, String> {
 /// Errors: the plan is not a valid scenario.
 pub(super) fn run_with_retry(plan: StormPlan) -> Result<PlanRun, String> {
     let first = run_once(plan)?;
-    let checks = first.plan.ending().checks;
+    let checks = first.plan.recovery_phase().checks;
     let is_slow = |found: &StormViolation| {
         checks.iter().any(|check| check.is_liveness && check.property == found.property)
     };
@@ -112,7 +111,7 @@ pub(super) fn run_once(plan: StormPlan) -> Result<PlanRun, String> {
         seen: observed.to_owned(),
         seen_in_turkish: None,
     };
-    let checks = plan.ending().checks;
+    let checks = plan.recovery_phase().checks;
     let expected = checks.iter().zip(&report.outcomes).filter_map(|(check, outcome)| {
         let ExpectationOutcome::Broken(found) = outcome else { return None };
         // In a run that stopped early, an unmet liveness check is undecided.

@@ -10,20 +10,19 @@ use super::plan::{PropertyCheck, StormPlan};
 #[derive(Clone, Debug, Default)]
 pub(super) struct ScenarioAnnotations {
     pub(super) lang: Lang,
-    /// The comment at the top.
     pub(super) header: String,
     pub(super) title: String,
     pub(super) notes: String,
-    /// The moment of the violation.
+    /// The time of the violation.
     pub(super) bookmark: Option<Span>,
 }
 
-pub(super) fn write(plan: &StormPlan, remarks: &ScenarioAnnotations) -> String {
-    let (ending, lang) = (plan.ending(), remarks.lang);
+pub(super) fn write(plan: &StormPlan, annotations: &ScenarioAnnotations) -> String {
+    let (ending, lang) = (plan.recovery_phase(), annotations.lang);
     let comment = |key: StormScenarioText| format!("// {}", key.text(lang));
     let mut fields = vec![
-        format!("title: {:?},", remarks.title),
-        format!("notes: {:?},", remarks.notes),
+        format!("title: {:?},", annotations.title),
+        format!("notes: {:?},", annotations.notes),
         format!("seed: {},", plan.seed),
         format!("until: \"{}\",", ending.until),
         format_block("cluster: (", cluster_lines(plan, lang), "),"),
@@ -41,8 +40,8 @@ pub(super) fn write(plan: &StormPlan, remarks: &ScenarioAnnotations) -> String {
     fields.push(format_block("expect: [", ending.checks.iter().map(format_check).collect(), "],"));
     let name = StormScenarioText::Bookmark.text(lang);
     let bookmark = |at: Span| format!("bookmarks: [(name: {name:?}, at: \"{at}\")],");
-    fields.extend(remarks.bookmark.map(bookmark));
-    let header: String = remarks.header.lines().map(|line| format!("// {line}\n")).collect();
+    fields.extend(annotations.bookmark.map(bookmark));
+    let header: String = annotations.header.lines().map(|line| format!("// {line}\n")).collect();
     let body: String = fields.iter().map(|field| format!("    {field}\n")).collect();
     format!("{header}(\n{body})\n")
 }

@@ -1,4 +1,4 @@
-//! Shrinks a plan for as long as it violates the same property.
+//! Minimizes a plan while it still violates the same property.
 //!
 //! Drops steps, first in halves and finally one by one. Then reduces the setup, weakens faults, and moves and
 //! rounds times, until nothing changes.
@@ -14,7 +14,7 @@ use super::runner::{self, StormViolation};
 use super::scenario_text::{self, ScenarioAnnotations};
 
 /// The maximum number of plans to try. A count rather than a time limit keeps results machine-independent.
-const TRIALS_MAX: u64 = 400;
+const MAX_TRIALS: u64 = 400;
 
 /// A small plan that violates a property.
 #[derive(Clone, Debug)]
@@ -36,7 +36,7 @@ struct Shrinker<'p> {
     progress: &'p dyn Fn(usize),
 }
 
-/// Shrinks the first violation of a seed; none if it has none.
+/// Shrinks a seed's first violation. Returns `None` if there is no violation.
 pub fn shrink(storm: &Storm, seed: u64, progress: &dyn Fn(usize)) -> Option<Counterexample> {
     let (trial, result) = runner::run_generated(storm.generate(seed), &[]);
     let (plan, violation) = (trial.plan, result.violation?);
@@ -94,7 +94,7 @@ impl Shrinker<'_> {
     fn try_change(&mut self, change: impl FnOnce(&mut StormPlan)) -> bool {
         let mut plan = StormPlan { timeout: ConvergenceTimeout::Short, ..self.best.plan.clone() };
         change(&mut plan);
-        self.best.trials < TRIALS_MAX && self.try_plan(plan)
+        self.best.trials < MAX_TRIALS && self.try_plan(plan)
     }
 
     fn try_steps(&mut self, change: impl FnOnce(&mut Vec<StormStep>)) -> bool {
@@ -147,7 +147,7 @@ impl Shrinker<'_> {
         weaker.any(|step| self.try_steps(|steps| steps[index] = step))
     }
 
-    /// Closes the gap before each step as far as it can, and rounds to seconds.
+    /// Minimizes the delay before each step and rounds times to seconds.
     fn simplify_times(&mut self) {
         let round = |step: &mut StormStep| step.at = Span::secs(step.at.as_secs());
         for index in 0..self.best.plan.steps.len() {
@@ -170,10 +170,10 @@ impl Shrinker<'_> {
         }
     }
 
-    /// Ends the run soon after the violation. A check of convergence keeps its whole window.
+    /// Ends the run soon after the violation. Convergence checks keep their full timeout.
     fn truncate_run(&mut self) {
         let Counterexample { plan, violation, .. } = &self.best;
-        let checks = plan.ending().checks;
+        let checks = plan.recovery_phase().checks;
         if checks.iter().any(|check| check.is_liveness && check.property == violation.property) {
             return;
         }
@@ -185,10 +185,10 @@ impl Shrinker<'_> {
 }
 
 impl Counterexample {
-    /// The first whole millisecond at which the violation has happened.
+    /// The time of the violation, rounded up to a millisecond.
     pub fn violation_time(&self) -> Span {
         let millis = Span::millis(self.violation.at_ns.div_ceil(Span::millis(1).as_nanos()));
-        millis.min(self.plan.ending().until)
+        millis.min(self.plan.recovery_phase().until)
     }
 
     /// Renders the scenario. `command` is the command that reproduces it.

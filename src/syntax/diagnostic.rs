@@ -79,7 +79,7 @@ impl Diagnostic {
         self
     }
 
-    /// The arguments in one language, ready for a template.
+    /// The placeholder values, localized to `lang`.
     pub fn words(&self, lang: Lang) -> Vec<(&'static str, String)> {
         let word = |arg: &Arg| match arg {
             Arg::Text(text) => truncate_middle(text),
@@ -88,7 +88,7 @@ impl Diagnostic {
         self.args.iter().map(|(name, arg)| (*name, word(arg))).collect()
     }
 
-    /// The message in one language.
+    /// Formats the message in `lang`.
     pub fn message(&self, lang: Lang) -> String {
         self.code.message.fill(lang, &self.words(lang))
     }

@@ -5,18 +5,18 @@
 
 use crate::texts::fold;
 
-/// The known words nearest to `word`, best first, at most three; empty when nothing is near.
+/// Returns up to three candidates that are similar to `word`, best first.
 ///
 /// A word matches if the edit distance is at most a third of its length (clamped to 1..=3), or if one word is
 /// a prefix of the other with at least three characters.
-pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let folded: Vec<char> = fold(word).chars().collect();
     if folded.is_empty() || folded.len() > 80 {
         return Vec::new();
     }
     let allowed = (folded.len() / 3).clamp(1, 3);
     let mut matches: Vec<(usize, &str)> = Vec::new();
-    for candidate in known.into_iter().filter(|candidate| !are_opposite(word, candidate)) {
+    for candidate in candidates.into_iter().filter(|candidate| !are_opposite(word, candidate)) {
         let other: Vec<char> = fold(candidate).chars().collect();
         let far = folded.len().abs_diff(other.len()) > allowed;
         let distance = if far { usize::MAX } else { edit_distance(&folded, &other) };
@@ -45,7 +45,7 @@ fn either_is_prefix(a: &[char], b: &[char]) -> bool {
     a.starts_with(b) || b.starts_with(a)
 }
 
-/// Edit distance in which two swapped neighbours are one edit (optimal string alignment).
+/// The edit distance, counting a transposition as one edit (optimal string alignment).
 fn edit_distance(a: &[char], b: &[char]) -> usize {
     let width = b.len() + 1;
     let mut rows = vec![0usize; (a.len() + 1) * width];
@@ -86,9 +86,13 @@ mod tests {
             ("container", "containers"),
             ("selctor", "selector"),
         ];
-        let known = ["replicas", "containers", "düğüm", "image", "selector", "template"];
+        let candidates = ["replicas", "containers", "düğüm", "image", "selector", "template"];
         for (word, expected) in rows {
-            assert_eq!(nearest(word, known).first().map(String::as_str), Some(expected), "{word}");
+            assert_eq!(
+                nearest(word, candidates).first().map(String::as_str),
+                Some(expected),
+                "{word}"
+            );
         }
     }
 

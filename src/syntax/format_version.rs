@@ -9,7 +9,7 @@ use super::ron;
 use super::source::{FileId, SourceFiles, SourceLocation, Span};
 use super::syntax_tree::SyntaxNode;
 
-/// A format version above the one that this program reads.
+/// A format version that is newer than the supported one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct NewerFormatVersion {

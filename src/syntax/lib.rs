@@ -2,7 +2,7 @@
 //!
 //! The library exposes these modules under `prova::scenario`.
 //!
-//! | File | Subject |
+//! | File | Contents |
 //! |---|---|
 //! | `ron` `yaml` | the parsers |
 //! | `syntax_tree` | the tree that both produce, and its deserializer |

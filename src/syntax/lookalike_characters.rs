@@ -1,4 +1,4 @@
-//! Characters that cannot be seen, or that look like the ASCII punctuation of YAML and RON.
+//! Detects invisible characters and those that resemble YAML or RON punctuation.
 //!
 //! Web pages, chats and word processors put them into copied text.
 
@@ -7,7 +7,7 @@ use crate::source::{FileId, SourceLocation, Span};
 use crate::texts::diagnostics::input::{self, CharacterName};
 use crate::texts::diagnostics::yaml_syntax;
 
-/// What a character is mistaken for.
+/// The category of a lookalike character.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Lookalike {
     Space,
@@ -43,7 +43,7 @@ pub fn classify(ch: char) -> Option<(Lookalike, CharacterName)> {
     })
 }
 
-/// `U+200B`.
+/// Formats a character as `U+200B`.
 pub(crate) fn code_point(ch: char) -> String {
     format!("U+{:04X}", u32::from(ch))
 }
@@ -67,7 +67,7 @@ pub fn error(ch: char, (file, at): (FileId, usize)) -> Option<Diagnostic> {
 
 /// Returns the YAML with lookalikes replaced, and each replaced character with its byte offset.
 ///
-/// Every line keeps its number.
+/// Line numbers are preserved.
 pub fn replace_lookalikes(text: &str) -> (String, Vec<(usize, char)>) {
     let (mut out, mut replaced) = (String::with_capacity(text.len()), Vec::new());
     let mut start = 0;
@@ -97,7 +97,7 @@ struct LineRepair {
     text: String,
     /// The last character that is not a space.
     last: Option<char>,
-    /// The quote that is open, and whether it was a curly one.
+    /// The open quote character, and whether it was curly.
     quote: Option<(char, bool)>,
     in_comment: bool,
 }

@@ -18,10 +18,10 @@ use crate::texts::{Key as _, Lang};
 const TAB_WIDTH: usize = 4;
 const MAX_EXCERPT_COLUMNS: usize = 120;
 const COLUMNS_BEFORE_CARET: usize = 60;
-/// More bytes than an excerpt can show on either side of the caret.
+/// An upper bound on the bytes shown on each side of the caret.
 const CONTEXT_BYTES: usize = 2048;
 
-/// The diagnostic as a block of lines, ending with a line break.
+/// Renders a diagnostic as multi-line text with a trailing newline.
 ///
 /// ```text
 /// hata[P0201]: `Deployment.spec` içinde `replcas` adlı bir alan yok
@@ -66,7 +66,7 @@ pub fn in_one_line(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> 
     format!("{location}{message} ({})", diagnostic.code.code)
 }
 
-/// All diagnostics as text, a blank line between them, and a last line that counts them.
+/// Renders all diagnostics, separated by blank lines and followed by a summary.
 pub fn all_to_text(diagnostics: &[Diagnostic], files: &SourceFiles, lang: Lang) -> String {
     // If the output is truncated, errors take priority over warnings.
     let errors = diagnostics.iter().filter(|entry| entry.severity == Severity::Error).count();
@@ -189,7 +189,7 @@ fn write_excerpt(
     let _ = writeln!(out, "{:margin$} | {:indent$}{marks}{label}", "", "");
 }
 
-/// The part of the line to show, the column of the caret in it and how many carets.
+/// Returns the visible part of the line, the caret column and the caret count.
 fn visible_excerpt(
     file: &SourceFile,
     location: SourceLocation,

@@ -1,4 +1,4 @@
-//! Source files and locations: files by name, spans by byte, and positions by line and column.
+//! Source files, byte spans, and line and column positions.
 //!
 //! This module does no file I/O. The caller (the CLI, a test, a web page) provides files through [`Sources`].
 //! Later stages refer to input by [`SourceLocation`]: a file and a byte range.
@@ -153,12 +153,12 @@ pub struct SourceFile {
     line_starts: Vec<usize>,
 }
 
-/// Line and column as editors count them: from 1, in characters.
+/// A 1-based line and column, counted in characters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
-    /// Line, from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// Column in characters, from 1; a tab is one character.
+    /// The 1-based column in characters. A tab counts as one.
     pub column: usize,
 }
 

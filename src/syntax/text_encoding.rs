@@ -1,4 +1,4 @@
-//! Decodes the bytes of a user's file, as editors and shells save them.
+//! Detects the text encoding of an input file and decodes it.
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -40,7 +40,7 @@ pub fn decode(bytes: Vec<u8>) -> DecodedFile {
     DecodedFile { text, guessed_encoding }
 }
 
-/// Whether most characters are ASCII in two bytes, of which the one at `high` is zero.
+/// Whether most byte pairs are ASCII code units, with the zero byte at index `high`.
 fn is_utf16(bytes: &[u8], high: usize) -> bool {
     let (pairs, _) = bytes[..bytes.len().min(SAMPLE_BYTES)].as_chunks::<2>();
     let is_ascii = |pair: &&[u8; 2]| pair[high] == 0 && (1..0x80).contains(&pair[1 - high]);

@@ -74,7 +74,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Messages about the site's folder and its engine.
+    /// Messages about the site's output directory and simulator engine.
     pub enum SiteMessage {
         Out {
             tr: "Sitenin yazılacağı klasör (öntanımlı: target/book)",

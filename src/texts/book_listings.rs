@@ -1,4 +1,4 @@
-//! Texts of the book's manifests and kubectl blocks, and of their checks.
+//! Captions and validation messages for the book's manifest and kubectl listings.
 
 crate::texts! {
     /// Captions and validation errors for listings and collapsible sections.

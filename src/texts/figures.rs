@@ -1,4 +1,4 @@
-//! Texts of the book's live figures: their labels, their buttons and their errors.
+//! Labels, buttons and error messages for the book's interactive figures.
 //!
 //! Names are placeholders and are never inflected; Turkish suffixes attach to the following noun.
 

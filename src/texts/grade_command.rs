@@ -1,7 +1,6 @@
 //! The texts of `prova grade`.
 
 crate::texts! {
-    /// The help, the table and the errors of `prova grade`.
     #[non_exhaustive]
     pub enum GradeCommandText {
         About {

@@ -1,4 +1,4 @@
-//! Texts of the line mode of `prova learn`, and of its `--repair`.
+//! Messages for line mode and `--repair` in `prova learn`.
 
 #[doc(hidden)]
 pub use crate::aliases::learn_line_mode::*;

@@ -1,7 +1,7 @@
 //! Texts of the front ends in Turkish and English: the command line, the dashboard and the book.
 //!
-//! They are in this package so that rewording a label recompiles only the front ends. The mechanism of the table
-//! and the texts of diagnostics, narration and verdicts are re-exported from `prova-i18n`.
+//! They have their own package so that editing a label recompiles only the front ends. The localization
+//! mechanism and the diagnostic, narration and verdict texts are re-exported from `prova-i18n`.
 //!
 //! Layer: 0
 //! Imports: nothing

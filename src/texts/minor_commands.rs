@@ -1,7 +1,6 @@
 //! Texts of `help`, `version`, `list`, `man` and `--junit`, and hints for common usage mistakes.
 
 crate::texts! {
-    /// Help and messages of these commands.
     #[non_exhaustive]
     pub enum MinorCommandText {
         Help { tr: "Genel yardımı ya da bir komutun yardımını gösterir", en: "Print help for Prova or for a command" },

@@ -1,4 +1,4 @@
-//! Messages about the files and the results that the program writes.
+//! Messages about output files.
 
 crate::texts! {
     /// Messages for output that is rejected, fails or is saved under another name.

@@ -1,7 +1,6 @@
 //! Texts of `serve`, `clock` and `kubectl`.
 
 crate::texts! {
-    /// Help and messages of these commands.
     #[non_exhaustive]
     pub enum ServeCommandText {
         About {

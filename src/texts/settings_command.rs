@@ -1,7 +1,6 @@
 //! The texts of `prova settings`.
 
 crate::texts! {
-    /// The help and the headings of `prova settings`.
     #[non_exhaustive]
     pub enum SettingsCommandText {
         About {

@@ -1,7 +1,6 @@
 //! The help and the messages of `--shard` and `--merge`.
 
 crate::texts! {
-    /// Splitting a job into shards, and merging them.
     pub enum ShardText {
         ShardHelp {
             tr: "Tohumların yalnızca bu parçasını oynatır, sonucu --out klasörüne yazar; 0/64 ile 64/64 aynıdır",

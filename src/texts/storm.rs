@@ -1,7 +1,6 @@
 //! The texts of `prova storm`. Those of rare situations are defined next to their detectors.
 
 crate::texts! {
-    /// The help, the errors and the report.
     pub enum StormText {
         About {
             tr: "rastgele kümelerde rastgele arızalar dener; bulduğu ihlali küçültüp senaryo olarak yazar",

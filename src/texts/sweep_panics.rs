@@ -1,7 +1,6 @@
 //! The messages about a panic during a sweep.
 
 crate::texts! {
-    /// Which seed panicked, and how to repeat it.
     #[non_exhaustive]
     pub enum SweepPanicText {
         InSeed {

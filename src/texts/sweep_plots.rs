@@ -1,7 +1,6 @@
-//! The help, the messages and the labels of a sweep's series and plots.
+//! Help, messages and labels for sweep series and plots.
 
 crate::texts! {
-    /// Comparing settings, and drawing distributions.
     pub enum SweepPlotText {
         VaryHelp {
             tr: "Bütün tohumları bu ayarla ayrı bir seri olarak oynatır; karşılaştırmak için yineleyin",

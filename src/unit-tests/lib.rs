@@ -1,2 +1,2 @@
-//! An empty library: the tests' sources lie outside this package, and `cargo package --workspace`
-//! refuses a package without a target of its own.
+//! An empty library. The test sources are outside this package, and `cargo package --workspace` rejects a
+//! package without a target.

@@ -81,11 +81,11 @@ impl BrowserHost {
         BrowserSources::new(&self.store)
     }
 
-    /// The files as the open run has read them.
+    /// The files as they were when the open run read them.
     ///
     /// Invariant: links, downloads and stored sessions take their files from here, so that none holds
     /// the secrets of a dump.
-    pub(crate) fn files_of_run(&self) -> BrowserSources<'_> {
+    pub(crate) fn run_sources(&self) -> BrowserSources<'_> {
         BrowserSources::for_run(&self.store, self.app.done().map(|[run, ..]| run))
     }
 
@@ -143,8 +143,8 @@ impl BrowserHost {
             (parent == folder || parent.is_empty() && folder == ".")
                 && is_manifest(file) == Some(true)
         };
-        let inside = self.store.names().filter(is_inside).filter_map(|file| text(file));
-        let files: Vec<_> = text(name).into_iter().chain(inside).collect();
+        let files = self.store.names().filter(is_inside).filter_map(|file| text(file));
+        let files: Vec<_> = text(name).into_iter().chain(files).collect();
         if files.is_empty() { Err(not_found_message(name)) } else { Ok(files) }
     }
 
@@ -156,7 +156,7 @@ impl BrowserHost {
         let name = same_run
             .map_or_else(|| self.store.unused_name(".prova/oturum", ".ron"), |session| session.1);
         let text = self.app.session("session.ron");
-        let text = text.and_then(|text| inline_files(&text, "session.ron", &self.files_of_run()));
+        let text = text.and_then(|text| inline_files(&text, "session.ron", &self.run_sources()));
         let text = text.and_then(|text| rebase_paths(&text, "session.ron", &name));
         self.unstored = None;
         match text {

@@ -21,7 +21,7 @@ const CUSTOM_DRAWN: u8 = 4;
 /// A symbol whose glyph may not match its cell width.
 const SYMBOL: u8 = 8;
 
-/// Sentences beyond these are left out; a filter narrows a long list.
+/// The maximum number of screen reader sentences. Longer lists must be filtered.
 const SENTENCES_MAX: usize = 500;
 
 /// Foreground, background and flags.
@@ -99,7 +99,7 @@ fn run_status(app: &App, screen: &Screen) -> Option<Value> {
     }))
 }
 
-/// A hint of the key bar with the keys that it names: one, or a pair such as `↑↓`.
+/// Serializes a key bar hint with its key or key pair, such as `↑↓`.
 fn key_hint_json(hint: &KeyHint) -> Value {
     let several = || {
         let words: Vec<&str> = hint.key.split([' ', '/']).collect();
@@ -115,7 +115,7 @@ fn key_hint_json(hint: &KeyHint) -> Value {
     json!({ "label": hint.key, "word": hint.word, "presses": presses.collect::<Vec<_>>() })
 }
 
-/// Each run is its text, its width in cells, and its style.
+/// Encodes a row as runs of (text, width in cells, style).
 fn encode_row(row: &[Cell], background: u32) -> Value {
     let mut runs: Vec<(String, usize, CellStyle)> = Vec::new();
     let mut cells = row.iter();

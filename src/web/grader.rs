@@ -26,7 +26,7 @@ pub(crate) struct IncrementalGrader {
 #[derive(Debug)]
 enum GradingPhase {
     FirstSeed,
-    /// The further seeds. The learner waits for them only if the first has passed.
+    /// Grading the remaining seeds. This blocks the learner only if the first seed passed.
     Seeds {
         work: Box<Submission>,
         remaining: RangeInclusive<u64>,
@@ -123,7 +123,7 @@ impl IncrementalGrader {
         )
     }
 
-    /// How many seeds are done, of how many; null if nothing is graded.
+    /// The completed and total seed counts, or null if grading is not running.
     pub(crate) fn progress(&self) -> Value {
         let total = MORE_SEEDS.count() + 1;
         let done = match &self.job {

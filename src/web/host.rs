@@ -1,4 +1,4 @@
-//! The dashboard in a page: its state, and the dispatch of requests.
+//! Holds the browser dashboard's state and dispatches requests.
 
 use std::collections::BTreeSet;
 

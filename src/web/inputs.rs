@@ -1,4 +1,4 @@
-//! Files that the user drops, pastes or edits: opening them, and their diagnostics.
+//! Opens and validates files that the user drops, pastes or edits.
 
 use std::sync::Arc;
 
@@ -127,7 +127,7 @@ impl BrowserHost {
         }
     }
 
-    /// The diagnostics of a text as if it were saved.
+    /// Reports diagnostics for unsaved text.
     pub(crate) fn check(&mut self, name: &str, text: &str) {
         let everything = self.all_sources();
         let sources =

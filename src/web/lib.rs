@@ -1,17 +1,17 @@
-//! The host of the dashboard and of the figures in a browser.
+//! Runs the dashboard and the live figures in a browser.
 //!
 //! A page sends requests as JSON to a Web Worker, which passes them to [`Engine::call`]. The package
 //! has no clock and no storage: time comes in with requests, and writes go out with responses.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `protocol` | the requests and responses of the dashboard's page |
-//! | `host` `effects` | the dashboard's requests; its effects |
-//! | `frame` | a screen as runs of cells, sentences and buttons |
-//! | `store` `progress` | the copy of the browser's files; the progress in them |
+//! | `host` `effects` | request dispatch and effect execution |
+//! | `frame` | screen serialization |
+//! | `store` `progress` | the browser storage cache and learner progress |
 //! | `grader` | grading, one seed at a time |
 //! | `inputs` | files that are dropped, pasted or edited |
-//! | `link` `link_limits` `moments` | the format of links; the work that one may cause; making and opening them |
+//! | `link` `link_limits` `moments` | link format, resource limits, and creating and opening links |
 //! | `texts` | messages |
 
 mod effects;
@@ -49,7 +49,7 @@ pub struct Engine {
 
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen)]
 impl Engine {
-    /// An engine in which nothing is open.
+    /// Creates an engine with no open dashboard or figure.
     #[cfg_attr(target_arch = "wasm32", wasm_bindgen(constructor))]
     pub fn new() -> Engine {
         #[cfg(target_arch = "wasm32")]
@@ -57,7 +57,7 @@ impl Engine {
         Engine::default()
     }
 
-    /// Answers a request. Both are JSON; a failure is `{"error": "…"}`.
+    /// Handles a JSON request and returns a JSON response. Errors are `{"error": "…"}`.
     pub fn call(&mut self, request: &str) -> String {
         let request = serde_json::from_str(request).map_err(|error| error.to_string());
         let response = request.and_then(|request| self.handle_request(&request));

@@ -1,4 +1,4 @@
-//! The fragment of a link: `name=value` pairs, of which the long ones are compressed.
+//! Parses and formats URL fragments: `name=value` pairs, with long values compressed.
 //!
 //! Fragments are untrusted. Parsing uses bounded memory and has no side effects.
 
@@ -36,11 +36,11 @@ pub(crate) struct RunLink {
     pub(crate) seed: Option<u64>,
     /// The chapter to read beside the run.
     pub(crate) lesson: Option<String>,
-    /// A scenario that names only built-in files.
+    /// The scenario text, which may reference only built-in files.
     pub(crate) text: Option<String>,
     /// The user's actions, as steps of a scenario.
     pub(crate) steps: Vec<String>,
-    /// A time, or whatever else `--at` takes.
+    /// The target time, in `--at` syntax.
     pub(crate) at: Option<String>,
     /// The step count, which distinguishes states with the same time.
     pub(crate) step: Option<u64>,
@@ -102,8 +102,8 @@ pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<LinkTarget, Link
             .map(LinkTarget::Lesson)
             .ok_or(LinkError::Malformed("scenario".to_owned()));
     }
-    // A shared link begins with its version and ends with its digest, which it lacks if it was cut off.
-    // A figure's link has no digest, and names its version later.
+    // A shared link starts with its version and ends with its digest, so a missing digest means it was
+    // truncated. Figure links have no digest and do not start with the version.
     if fragment.starts_with("v=") && moment.digest.is_none() && !is_lenient {
         return Err(LinkError::Malformed("digest".to_owned()));
     }
@@ -169,7 +169,7 @@ pub(crate) fn format_time(at: SimTime) -> String {
 /// Parses the output of [`format_time`].
 pub(crate) fn parse_time(text: &str) -> Option<SimTime> {
     let number = text.strip_suffix('s')?;
-    let (whole, part) = number.split_once('.').unwrap_or((number, ""));
+    let (seconds, part) = number.split_once('.').unwrap_or((number, ""));
     let nanos = format!("{part:0<9}").parse::<u64>().ok().filter(|_| part.len() <= 9)?;
-    whole.parse::<u64>().ok()?.checked_mul(NANOS)?.checked_add(nanos).map(SimTime::from_nanos)
+    seconds.parse::<u64>().ok()?.checked_mul(NANOS)?.checked_add(nanos).map(SimTime::from_nanos)
 }

@@ -1,4 +1,4 @@
-//! The limits on the work that a link may cause.
+//! Resource limits for runs opened from a link.
 //!
 //! Runs that are obviously too large are rejected up front. A run can also grow through an autoscaler or a
 //! raw request, so its steps are counted too.
@@ -16,7 +16,7 @@ use crate::texts::WebMessage;
 pub(crate) const STEPS_MAX: u64 = 3_000_000;
 /// The maximum number of machines, including those that an autoscaler may add.
 const MACHINES_MAX: u64 = 200;
-/// Virtual time.
+/// The maximum virtual duration.
 const HOURS_MAX: u64 = 24;
 const OBJECTS_MAX: u64 = 2_000;
 /// Replicas of one workload.
@@ -26,7 +26,7 @@ const ACTIONS_MAX: u64 = 1_000;
 /// Requests per second of one client.
 const RATE_MAX: u64 = 5_000;
 
-/// Refuses `many`, whose copies are made while the text is loaded.
+/// Rejects `many`, because it is expanded during loading.
 pub(crate) fn check_text(text: &str, lang: Lang) -> Result<(), String> {
     // A comment may precede the parenthesis.
     let is_called = |rest: &str| rest.trim_start().starts_with(['(', '/']);

@@ -1,4 +1,4 @@
-//! Makes links and session files of the open run, and opens links.
+//! Creates share links and session files, and opens links.
 //!
 //! Invariant: a link reads built-in files only, and opening one writes nothing.
 
@@ -170,7 +170,7 @@ impl BrowserHost {
         Ok(())
     }
 
-    /// Compares the digests once the moment of a link is reached. True if it did.
+    /// Compares the digests once the link's target is reached. Returns whether they were compared.
     pub(crate) fn compare_digests(&mut self) -> bool {
         let Some(linked) = self.expected_digest.take_if(|_| !self.app.is_chasing()) else {
             return false;
@@ -189,7 +189,7 @@ impl BrowserHost {
 
     fn link_to_cursor(&self) -> Result<RunLink, WebMessage> {
         let branch = self.app.current_branch().ok_or(WebMessage::NoRun)?;
-        let (timeline, sources) = (branch.timeline, self.files_of_run());
+        let (timeline, sources) = (branch.timeline, self.run_sources());
         let contained = |text: &str| inline_files(text, branch.name, &sources);
         let mut text = branch.text.and_then(contained).ok_or(WebMessage::NoText)?;
         let (seed, cursor) = (timeline.run().sim().seed(), timeline.cursor());
@@ -203,7 +203,7 @@ impl BrowserHost {
         actions.sort_by_key(|(at, _)| *at);
         let mut steps = Vec::new();
         if actions.iter().any(|(_, action)| !action.objects.is_empty()) {
-            // An `apply` names a file, which only the whole text can carry.
+            // An `apply` step references a file, so the link must embed the full scenario text.
             let full_text = branch.text.and_then(|text| timeline.actions().written_into(text));
             (text, is_built_in) =
                 (full_text.and_then(|text| contained(&text)).ok_or(WebMessage::NoText)?, false);
@@ -259,7 +259,7 @@ impl BrowserHost {
         let lang = self.lang();
         self.app.set_playing(false);
         let moment = self.link_to_cursor().map_err(|error| error.text(lang).to_owned());
-        let own_text =
+        let embeds_text =
             moment.as_ref().is_ok_and(|link| link.text.is_some() || !link.steps.is_empty());
         let fragment = moment.and_then(|moment| {
             let fragment = moment.to_fragment();
@@ -271,7 +271,7 @@ impl BrowserHost {
             moment,
             why: error,
             place: self.course_fragment(),
-            own_text,
+            own_text: embeds_text,
         });
     }
 
@@ -282,7 +282,7 @@ impl BrowserHost {
         self.download_as(&format!("{stem}-{word}"));
     }
 
-    /// Hands the branch to the page as a file for `prova dashboard`.
+    /// Downloads the current branch as a file for `prova dashboard`.
     pub(crate) fn download_as(&mut self, name: &str) {
         let (lang, name) = (self.lang(), format!("{}.ron", name.trim_end_matches(".ron")));
         let text = self.app.current_branch().ok_or(WebMessage::NoRun).and_then(|branch| {
@@ -292,7 +292,7 @@ impl BrowserHost {
                 false => actions.written_into(text),
             };
             let text = branch.text.and_then(full_text).ok_or(WebMessage::NoText)?;
-            inline_files(&text, branch.name, &self.files_of_run()).ok_or(WebMessage::NoText)
+            inline_files(&text, branch.name, &self.run_sources()).ok_or(WebMessage::NoText)
         });
         match text {
             Ok(text) => {

@@ -1,6 +1,6 @@
-//! The stored progress: reading it, and merging it with that of other tabs and of imported files.
+//! Loads stored progress and merges it with progress from other tabs and imported files.
 //!
-//! Invariant: a stored file is only ever merged into, or set aside under another name.
+//! Invariant: a stored file is never overwritten, only merged or renamed as a backup.
 
 use prova_course::LearnerProgress;
 use prova_course::embedded_assets::{self, WORKSPACE_DIR};
@@ -20,14 +20,15 @@ const EDITOR_MANIFEST: &str = "manifest.yaml";
 
 /// If `text` is exercise or lesson progress, returns the name of its storage file.
 pub(crate) fn progress_file_for(text: &str) -> Option<&'static str> {
-    let has = |field: &str| text.lines().any(|line| line.trim_start().starts_with(field));
-    let is_ron = text.trim_start().starts_with('(') && has("version:");
+    let has_field = |field: &str| text.lines().any(|line| line.trim_start().starts_with(field));
+    let is_ron = text.trim_start().starts_with('(') && has_field("version:");
     [("exercises:", PROGRESS_FILE), ("chapters:", LESSONS_FILE)]
         .into_iter()
-        .find_map(|(field, file)| (is_ron && has(field)).then_some(file))
+        .find_map(|(field, file)| (is_ron && has_field(field)).then_some(file))
 }
 
-/// The stored name of a file of an exercise, a session or the typed manifest, whatever folder it came in.
+/// The storage name for an imported exercise file, session or editor manifest, regardless of its source
+/// directory.
 fn stored_name(name: &str) -> Option<String> {
     let parts: Vec<&str> = name.rsplit('/').collect();
     match parts.as_slice() {
@@ -124,7 +125,7 @@ impl BrowserHost {
         }
     }
 
-    /// Merges files of the installed program, or of an export, into the stored ones.
+    /// Merges files from the CLI or from an export into browser storage.
     pub(crate) fn import(&mut self, files: Vec<(String, String)>) {
         let (lang, mut lines, mut imported, mut is_bad) = (self.lang(), Vec::new(), 0, false);
         for (name, text) in files {

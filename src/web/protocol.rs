@@ -12,7 +12,7 @@ pub(crate) struct StartRequest {
     pub(crate) lang: String,
     pub(crate) size: Option<(u16, u16)>,
     pub(crate) dark: bool,
-    /// The reader prefers reduced motion.
+    /// Whether the user prefers reduced motion.
     pub(crate) still: bool,
     /// The files in browser storage, by name.
     pub(crate) files: BTreeMap<String, String>,
@@ -65,7 +65,7 @@ pub(crate) enum PageInput {
     Scroll(i16),
     /// Seeks to a timeline position from 0 to 10,000.
     Scrub(u64),
-    /// Ends a seek where it is.
+    /// Cancels a seek at the current position.
     Stop,
 }
 
@@ -108,7 +108,7 @@ pub(crate) enum PageRequest {
         name: String,
         text: String,
     },
-    /// The end of `kubectl edit`.
+    /// The text saved by `kubectl edit`.
     Edited(String),
     /// Another tab changed a stored file. `conflict` means that its write won over ours.
     Stored {

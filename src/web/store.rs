@@ -1,6 +1,6 @@
 //! The worker's copy of the files that the browser stores, and the files that were dropped.
 //!
-//! Names are those of the installed program, so that an export is a folder it can work in.
+//! File names match those of the CLI, so that it can use an exported directory.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,11 +14,11 @@ use prova_run::scenario::text_encoding::decode;
 #[derive(Debug, Default)]
 pub(crate) struct BrowserStore {
     files: BTreeMap<String, String>,
-    /// Names whose text the page has yet to store, or to remove.
+    /// The files with writes or deletions that the page has not persisted yet.
     changed: BTreeSet<String>,
     /// Unmodified starter files. They are persisted with the first change in their folder, so that viewing
     /// writes nothing.
-    handouts: BTreeSet<String>,
+    starter_files: BTreeSet<String>,
     /// Dropped files, kept only for the lifetime of the tab.
     pub(crate) dropped: BTreeMap<String, Vec<u8>>,
     /// A run's ID and the files of its `apply` steps as applied: dumps are redacted, and later uploads do not
@@ -37,7 +37,7 @@ impl BrowserStore {
 
     /// The text of a file, unless it is an unmodified starter file.
     pub(crate) fn user_text(&self, name: &str) -> Option<&str> {
-        self.text(name).filter(|_| !self.handouts.contains(name))
+        self.text(name).filter(|_| !self.starter_files.contains(name))
     }
 
     pub(crate) fn names(&self) -> impl Iterator<Item = &String> {
@@ -69,13 +69,13 @@ impl BrowserStore {
     pub(crate) fn put(&mut self, name: &str, text: &str) {
         self.put_single(name, text);
         let is_sibling = |other: &String| folder(other) == folder(name);
-        self.changed.extend(self.handouts.iter().filter(|other| is_sibling(other)).cloned());
-        self.handouts.retain(|other| !is_sibling(other));
+        self.changed.extend(self.starter_files.iter().filter(|other| is_sibling(other)).cloned());
+        self.starter_files.retain(|other| !is_sibling(other));
     }
 
     /// Records a change that the browser has already persisted.
     pub(crate) fn update_cache(&mut self, name: &str, text: Option<String>) {
-        self.handouts.remove(name);
+        self.starter_files.remove(name);
         match text {
             Some(text) => self.files.insert(name.to_owned(), text),
             None => self.files.remove(name),
@@ -109,7 +109,6 @@ fn folder(name: &str) -> &str {
     name.rsplit_once('/').map_or("", |(folder, _)| folder)
 }
 
-/// The last part of a path.
 pub(crate) fn file_name(name: &str) -> &str {
     name.rsplit('/').next().unwrap_or(name)
 }
@@ -138,7 +137,7 @@ impl FileStore for BrowserStore {
 
     fn replace(&mut self, name: &str, text: &str) -> Result<(), Infallible> {
         self.files.insert(name.to_owned(), text.to_owned());
-        self.handouts.insert(name.to_owned());
+        self.starter_files.insert(name.to_owned());
         Ok(())
     }
 
@@ -176,7 +175,7 @@ impl Sources for BrowserSources<'_> {
         let text = texts.get(name).cloned();
         self.texts.set(texts);
         let dropped = |name: &str| Some(decode(self.store.dropped.get(name)?.clone()).text);
-        // A session of the installed program names its files as seen from `.prova`.
+        // Paths in a CLI session are relative to `.prova`.
         let stored =
             || WorkspaceSources { disk: self.store }.read(name.trim_start_matches("../")).ok();
         // Browsers report dropped files without their directory.

@@ -1,4 +1,4 @@
-//! The messages of the browser's host, in Turkish and English.
+//! Browser host messages in Turkish and English.
 
 prova_texts::texts! {
     pub(crate) enum WebMessage {

@@ -42,7 +42,7 @@ fn assert_exit_code(expected: i32, line: &str, dir: &PathBuf) -> Output {
 }
 
 #[test]
-fn an_entry_of_a_scenario_changes_the_outcome() {
+fn scenario_catalog_entry_changes_the_outcome() {
     assert_exit_code(0, "run a.ron", &create_dir("none", "", NEEDS_TOKEN));
     assert_exit_code(1, "run a.ron", &create_dir("file", "\"entries/web.ron\"", NEEDS_TOKEN));
     assert_exit_code(
@@ -62,7 +62,7 @@ fn catalog_option_works_before_and_after_the_subcommand() {
 }
 
 #[test]
-fn the_option_overrides_built_in_entries_and_those_of_the_scenario() {
+fn catalog_option_overrides_built_in_and_scenario_entries() {
     let entry = r#"(repositories: ["postgres", "shop/web"], runs: server)"#;
     let dir = create_dir("override", &format!("inline(r#\"{NEEDS_TOKEN}\"#)"), entry);
     std::fs::write(dir.join("db.yaml"), MANIFEST.replace("nginx:1", "postgres:17")).unwrap();
@@ -73,7 +73,7 @@ fn the_option_overrides_built_in_entries_and_those_of_the_scenario() {
 }
 
 #[test]
-fn the_kubelet_and_the_caveats_see_added_entries() {
+fn added_entries_affect_the_kubelet_and_caveats() {
     let dir = create_dir("user", "", r#"(repositories: ["shop/web"], users: [(user: uid(1000))])"#);
     let context = "      securityContext: {runAsNonRoot: true}\n      containers:";
     std::fs::write(dir.join("web.yaml"), manifest().replace("      containers:", context)).unwrap();
@@ -122,9 +122,9 @@ fn a_saved_session_keeps_the_entries() {
         .text;
     let name = "saved/session.ron";
     let saved = files.with(name, insert_source_entry::rebase_paths(&text, "a.ron", name).unwrap());
-    let again = load(&[name], &overrides, &saved).value.unwrap();
-    assert_eq!(again.cluster.catalog, plan.cluster.catalog);
-    assert_ne!(again.cluster.catalog, prova::programs::Catalog::default());
+    let reloaded = load(&[name], &overrides, &saved).value.unwrap();
+    assert_eq!(reloaded.cluster.catalog, plan.cluster.catalog);
+    assert_ne!(reloaded.cluster.catalog, prova::programs::Catalog::default());
 }
 
 #[test]

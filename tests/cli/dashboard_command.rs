@@ -148,8 +148,8 @@ fn new_scenario_is_valid_and_never_overwritten() {
     assert_eq!(first.status.code(), Some(0), "{}", err(&first));
     let checked = prova(&["check", "benim.ron"], &dir, "");
     assert_eq!(checked.status.code(), Some(0), "{}", err(&checked));
-    let again = prova(&["new", "benim.ron"], &dir, "");
-    assert_eq!(again.status.code(), Some(6), "{}", err(&again));
+    let second_run = prova(&["new", "benim.ron"], &dir, "");
+    assert_eq!(second_run.status.code(), Some(6), "{}", err(&second_run));
 }
 
 #[test]
@@ -184,7 +184,7 @@ fn a_session_of_manifests_alone_is_saved_as_a_scenario() {
 }
 
 #[test]
-fn manifests_without_a_scenario_open_too() {
+fn manifests_open_without_a_scenario() {
     let dir = test_dir("manifest");
     let yaml = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: c, image: \"nginx:1\"}]}\n";
     std::fs::write(dir.join("web.yaml"), yaml).expect("a file");

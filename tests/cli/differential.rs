@@ -1,4 +1,4 @@
-//! `prova serve` against the records of a real control plane; see `book/manual/differential-test.md`.
+//! Compares `prova serve` with recordings of a real control plane; see `book/manual/differential-test.md`.
 
 #[test]
 fn prova_agrees_with_the_real_control_plane() {

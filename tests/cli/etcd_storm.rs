@@ -1,4 +1,4 @@
-//! `prova storm etcd`, and the shrunk scenarios of the bug switches.
+//! Tests `prova storm etcd` and the minimized scenarios for injected bugs.
 
 use std::path::{Path, PathBuf};
 
@@ -56,7 +56,7 @@ fn leader_self_removal_scenario_reproduces_the_upstream_stall() {
 }
 
 #[test]
-fn a_storm_without_a_kind_names_the_kinds() {
+fn storm_without_a_kind_lists_the_kinds() {
     for line in ["storm --lang en", "storm --merge shards --runs 5 --lang en"] {
         let (exit, text) =
             run_prova(&line.split(' ').collect::<Vec<_>>(), &folder("storm-no-kind"));
@@ -91,8 +91,8 @@ fn dashboard_shows_the_violated_property_at_the_violation() {
     let dir = folder("violation-headline");
     let frame =
         |at| run_prova(&["frame", file, "--at", at, "--lang", "en", "--size", "160x40"], &dir).1;
-    let (before, then) = (frame("1s"), frame("violation"));
-    assert!(then.contains("leader-completeness broke at"), "{then}");
+    let (before, at_violation) = (frame("1s"), frame("violation"));
+    assert!(at_violation.contains("leader-completeness broke at"), "{at_violation}");
     assert!(!before.contains("broke at"), "{before}");
 }
 

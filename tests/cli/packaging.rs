@@ -1,4 +1,4 @@
-//! The packages and the profiles, checked on the manifests.
+//! Checks the package metadata and build profiles in the Cargo manifests.
 
 use std::path::{Path, PathBuf};
 
@@ -19,7 +19,7 @@ fn manifest(folder: &Path) -> Table {
 }
 
 /// The folder and the `[package]` table of every package that can be published.
-fn publishable() -> Vec<(PathBuf, Value)> {
+fn publishable_packages() -> Vec<(PathBuf, Value)> {
     let workspace = &manifest(&root())["workspace"];
     let members = workspace["members"].as_array().unwrap().iter();
     // A path dependency is a member even where it is not listed.
@@ -50,7 +50,7 @@ fn rust_files(folder: &Path) -> Vec<PathBuf> {
     files.filter(|file| file.extension().is_some_and(|extension| extension == "rs")).collect()
 }
 
-/// A profile as cargo sees it: with all that it inherits, overrides of packages included.
+/// Resolves a Cargo profile with its inherited settings and package overrides.
 fn profile(profiles: &Value, name: &str) -> Table {
     fn merge(base: &mut Table, overrides: &Table) {
         for (key, value) in overrides {
@@ -69,7 +69,7 @@ fn profile(profiles: &Value, name: &str) -> Table {
 
 #[test]
 fn every_publishable_package_has_the_licences_and_its_metadata() {
-    for (folder, package) in publishable() {
+    for (folder, package) in publishable_packages() {
         let name = &package["name"];
         for licence in LICENCES {
             let copy = folder.join(licence);
@@ -89,7 +89,7 @@ fn every_publishable_package_has_the_licences_and_its_metadata() {
 #[test]
 fn a_package_embeds_only_its_own_files() {
     let mut count = 0;
-    for (folder, package) in publishable() {
+    for (folder, package) in publishable_packages() {
         let sources = if folder == root() { folder.join("src") } else { folder.clone() };
         let folder = folder.canonicalize().unwrap();
         for file in rust_files(&sources) {
@@ -125,9 +125,9 @@ fn a_package_embeds_only_its_own_files() {
 /// To a program that is installed from a registry, our other packages are dependencies like any
 /// other, and `"*"` would leave them unoptimised.
 #[test]
-fn the_release_profile_names_the_level_of_every_package() {
+fn release_profile_sets_opt_level_for_every_package() {
     let release = profile(&manifest(&root())["profile"], "release");
-    for (_, package) in publishable() {
+    for (_, package) in publishable_packages() {
         let name = package["name"].as_str().unwrap();
         let level = release["package"].get(name).and_then(|table| table.get("opt-level"));
         assert!(level.is_some(), "[profile.release.package.{name}] lacks `opt-level`");
@@ -135,7 +135,7 @@ fn the_release_profile_names_the_level_of_every_package() {
 }
 
 #[test]
-fn archives_and_benchmarks_leave_no_package_below_full_optimisation() {
+fn archives_and_benchmarks_fully_optimize_every_package() {
     let expected: Table = "opt-level = 3\ncodegen-units = 1\nlto = 'fat'\ndebug = false\n\
         debug-assertions = false\noverflow-checks = false\nincremental = false"
         .parse()

@@ -161,7 +161,7 @@ fn token_review_accepts_kubeconfig_tokens() {
 }
 
 #[test]
-fn only_the_kubeconfig_of_a_server_that_has_ended_is_overwritten() {
+fn kubeconfig_is_overwritten_only_after_its_server_exits() {
     let dir = empty_dir("serve-foreign");
     std::fs::write(dir.join("mine"), "kind: Config\n").unwrap();
     let server = ServerProcess::start(dir.clone(), &["--paused"]);
@@ -235,7 +235,7 @@ fn stalled_watcher_does_not_block_writers_or_other_watchers() {
 }
 
 #[test]
-fn a_session_and_the_branch_that_it_left_replay_to_their_digests() {
+fn session_and_abandoned_branch_replay_to_their_digests() {
     let dir = empty_dir("serve-saved");
     std::fs::write(dir.join("a.ron"), scenario(PASSING)).unwrap();
     let server = ServerProcess::start(dir.clone(), &["a.ron", "--paused", "--seed", "7"]);

@@ -24,12 +24,12 @@ fn storm_results_are_independent_of_threads_and_shards() {
         assert_eq!(code(&output), 0, "{line}: {}{}", out(&output), err(&output));
         out(&output)
     };
-    let whole = run("--threads 3");
-    assert!(whole.contains("koşu: 3") && whole.contains("Erişilemeyenler"), "{whole}");
+    let unsharded = run("--threads 3");
+    assert!(unsharded.contains("koşu: 3") && unsharded.contains("Erişilemeyenler"), "{unsharded}");
     run("--threads 1 --shard 1/2 --out parts");
     assert_eq!(code(&prova(&["storm", "--merge", "parts"], &dir)), 6, "a shard is missing");
     run("--threads 1 --shard 2/2 --out parts");
-    assert_eq!(out(&prova(&["storm", "--merge", "parts"], &dir)), whole);
+    assert_eq!(out(&prova(&["storm", "--merge", "parts"], &dir)), unsharded);
     let (_, report) = json("storm --merge parts", &dir);
     assert_eq!((&report["runs"], &report["violation"]), (&3.into(), &Value::Null));
     let situations = report["situations"].as_array().unwrap();
@@ -48,9 +48,9 @@ fn a_bug_is_found_shrunk_and_written_as_a_scenario_that_breaks_the_same_property
     assert_eq!(found["seed"], report["runs"], "it stops at the first violation");
     assert!(found["drawn_faults"] != 0 && found["faults"] == 0, "{report}");
     let file = found["scenario"].as_str().unwrap();
-    let again = prova(&["run", file, "--plain"], &dir);
-    assert_eq!(code(&again), 1, "{}", err(&again));
-    assert!(out(&again).contains(found["seen"].as_str().unwrap()), "{}", out(&again));
+    let rerun = prova(&["run", file, "--plain"], &dir);
+    assert_eq!(code(&rerun), 1, "{}", err(&rerun));
+    assert!(out(&rerun).contains(found["seen"].as_str().unwrap()), "{}", out(&rerun));
     assert_eq!(found["dashboard"], format!("prova dashboard {file} --at ihlal"));
     let frame = out(&prova(&["frame", file, "--at", "ihlal"], &dir));
     assert!(frame.contains("no-surplus-pods bozuldu"), "{frame}");
@@ -83,7 +83,7 @@ fn storm_rejects_invalid_arguments() {
     }
 }
 
-/// One pod of a StatefulSet, two of a Deployment with a Service and a budget, and a held ConfigMap.
+/// One StatefulSet pod, two Deployment pods with a Service and a PDB, and a ConfigMap with a finalizer.
 const WORKLOADS: &str = r#"
 apiVersion: apps/v1
 kind: StatefulSet
@@ -145,7 +145,7 @@ fn patch_status(path: &str, status: &str) -> String {
 }
 
 #[test]
-fn a_node_that_can_allocate_less_than_its_pods_request_is_overcommitted() {
+fn requests_above_allocatable_are_detected_as_overcommit() {
     let shrinks = patch_status("/api/v1/nodes/n1", r#"{"allocatable": {"cpu": "500m"}}"#);
     let too_many = r#"scale("deployment/web", 12)"#;
     assert_detects("node-not-overcommitted", &[too_many], &[&shrinks], "> allocatable 500m");
@@ -157,8 +157,8 @@ fn an_ordinal_may_run_twice_only_after_a_forced_deletion() {
     let check_after = |grace: &str, delete: &str| {
         // The cordons send the new pod to the node that the old one is not on.
         let steps = |node: &str| {
-            let (first, then) = (format!("cordon({node:?})"), format!("uncordon({node:?})"));
-            check_guarantee("one-pod-per-ordinal", grace, &[cut, &first, delete, &then])
+            let (first, second) = (format!("cordon({node:?})"), format!("uncordon({node:?})"));
+            check_guarantee("one-pod-per-ordinal", grace, &[cut, &first, delete, &second])
         };
         let both = [steps("n1"), steps("n2")];
         both.into_iter().max().unwrap()
@@ -171,7 +171,7 @@ fn an_ordinal_may_run_twice_only_after_a_forced_deletion() {
 }
 
 #[test]
-fn an_eviction_that_a_false_status_allows_breaks_the_budget() {
+fn eviction_allowed_by_a_wrong_status_violates_the_pdb() {
     let budget = "/apis/policy/v1/namespaces/default/poddisruptionbudgets/web";
     let false_status = patch_status(budget, r#"{"disruptionsAllowed": 1}"#);
     let harmless = [r#"scale("deployment/web", 3)"#, r#"drain("n1")"#];

@@ -1,4 +1,4 @@
-//! Starts the program so that it never sees the data folder of the user or of another test.
+//! Starts the program with a data directory that is isolated from the user and other tests.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -16,7 +16,7 @@ const ALIASES: &str = include_str!("0.1.0/aliases.txt");
 
 type Aliases = BTreeMap<&'static str, &'static str>;
 
-/// Every value of some lines of JSON, by its path.
+/// Flattens JSON lines into (path, value) pairs.
 fn fields(text: &str) -> Vec<(String, Value)> {
     fn add(path: String, value: &Value, found: &mut Vec<(String, Value)>) {
         for (key, inner) in value.as_object().into_iter().flatten() {
@@ -95,7 +95,7 @@ fn differences(group: &str, folder: &TestDir, aliases: &Aliases) -> Vec<String> 
     all
 }
 
-fn assert_as_released(name: &str, aliases: &Aliases) {
+fn assert_matches_release(name: &str, aliases: &Aliases) {
     let text = COMMANDS.replace("\r\n", "\n");
     let groups: Vec<(usize, &str)> = text.split("\n\n").enumerate().collect();
     let mismatches = side_by_side::parallel_map(&groups, |(number, group)| {
@@ -106,7 +106,7 @@ fn assert_as_released(name: &str, aliases: &Aliases) {
 
 #[test]
 fn every_verb_and_flag_keeps_its_exit_code_and_json_fields() {
-    assert_as_released("english", &Aliases::new());
+    assert_matches_release("english", &Aliases::new());
 }
 
 #[test]
@@ -116,11 +116,11 @@ fn turkish_aliases_keep_their_exit_codes_and_json_fields() {
     for word in aliases.keys() {
         assert!(COMMANDS.split_whitespace().any(|used| used == *word), "{word} is never run");
     }
-    assert_as_released("turkish", &aliases);
+    assert_matches_release("turkish", &aliases);
 }
 
 #[test]
-fn a_lost_retyped_or_changed_field_is_noticed() {
+fn removed_retyped_or_changed_field_is_detected() {
     let text = r#"{"schema": "a/1", "runs": [{"seed": "7"}]}"#;
     assert!(
         missing_fields(text, &[".schema=\"a/1\"", ".runs[].seed:string", ".runs:array"]).is_empty()

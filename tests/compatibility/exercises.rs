@@ -86,7 +86,7 @@ fn dashboard_reports_a_changed_exercise_until_reset() {
 }
 
 #[test]
-fn a_change_of_the_checks_counts_and_a_change_of_prose_does_not() {
+fn check_edits_change_the_revision_but_prose_edits_do_not() {
     let folder = started_exercise("prose");
     folder.replace(RULES, "Kaç kasa isteniyor?", "Kaç kasa gerekir?");
     folder.replace(RULES, "Her an hazır", "Her zaman hazır");
@@ -165,7 +165,7 @@ fn a_file_of_an_earlier_revision_is_recognized_by_its_content() {
 }
 
 #[test]
-fn a_built_in_exercise_begun_under_0_1_0_has_changed_if_its_fingerprint_has() {
+fn built_in_exercise_from_0_1_0_detects_changes_by_fingerprint() {
     let released = include_str!("../../src/course/revisions-0.1.0.txt");
     assert_eq!(released.lines().count(), 69);
     let folder = TestDir::empty("built-in");

@@ -9,11 +9,10 @@ use prova::scenario::source::{ReadError, Sources};
 use serde_json::Value;
 
 /// The files of release 0.1.0.
-pub(crate) fn release() -> PathBuf {
+pub(crate) fn release_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/compatibility/0.1.0")
 }
 
-/// The working directory of a test.
 pub(crate) struct TestDir(PathBuf);
 
 #[derive(Debug, Default)]
@@ -47,7 +46,7 @@ impl TestDir {
     pub(crate) fn with_release_files(name: &str) -> TestDir {
         let folder = TestDir::empty(name);
         for part in ["inputs", "stored"] {
-            copy(&release().join(part), &folder.0);
+            copy(&release_dir().join(part), &folder.0);
         }
         folder
     }
@@ -55,7 +54,7 @@ impl TestDir {
     /// A copy of the files that release 0.2.0 stored.
     pub(crate) fn from_0_2_0(name: &str) -> TestDir {
         let folder = TestDir::empty(&format!("0.2.0-{name}"));
-        copy(&release().with_file_name("0.2.0").join("stored"), &folder.0);
+        copy(&release_dir().with_file_name("0.2.0").join("stored"), &folder.0);
         folder
     }
 

@@ -1,4 +1,4 @@
-//! What was written for an earlier release keeps working: programs, command lines and stored files.
+//! Backward compatibility of the library API, command lines and stored files.
 //!
 //! The folders `0.1.0` and `0.2.0` hold each release's inputs and outputs. They are never regenerated.
 

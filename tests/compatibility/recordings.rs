@@ -8,7 +8,7 @@ use crate::folder::TestDir;
 const CAVEAT: &str = "differences may come from the version";
 
 /// A folder with `new.jsonl`, and the header of that recording.
-fn recorded(name: &str) -> (TestDir, Value) {
+fn dir_with_recording(name: &str) -> (TestDir, Value) {
     let folder = TestDir::with_release_files(name);
     assert_eq!(folder.run("run green.ron --quiet --record new.jsonl").code, 0);
     let header = folder.text("new.jsonl").lines().next().unwrap().parse().unwrap();
@@ -17,7 +17,7 @@ fn recorded(name: &str) -> (TestDir, Value) {
 
 #[test]
 fn a_recording_carries_the_version_and_the_fingerprint_of_the_pinned_digests() {
-    let (_, header) = recorded("header");
+    let (_, header) = dir_with_recording("header");
     let pinned = include_str!("../digests.txt").split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(header["version"], env!("CARGO_PKG_VERSION"));
     assert_eq!(header["engine"], fingerprint(&pinned));
@@ -25,7 +25,7 @@ fn a_recording_carries_the_version_and_the_fingerprint_of_the_pinned_digests() {
 
 #[test]
 fn mismatch_on_the_same_engine_does_not_mention_the_version() {
-    let (folder, _) = recorded("same-engine");
+    let (folder, _) = dir_with_recording("same-engine");
     folder.replace("new.jsonl", "\"seed\":1", "\"seed\":2");
     let output = folder.run("replay new.jsonl");
     assert!(output.code == 4 && !output.contains("version"), "{output:?}");
@@ -35,7 +35,7 @@ fn mismatch_on_the_same_engine_does_not_mention_the_version() {
 
 #[test]
 fn replay_reports_a_different_engine_fingerprint() {
-    let (folder, header) = recorded("other-engine");
+    let (folder, header) = dir_with_recording("other-engine");
     folder.replace("new.jsonl", header["engine"].as_str().unwrap(), "0123456789abcdef");
     folder.replace("new.jsonl", "\"seed\":1", "\"seed\":2");
     let output = folder.run("replay new.jsonl");

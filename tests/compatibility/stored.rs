@@ -1,4 +1,4 @@
-//! A sample of every stored format, as 0.1.0 left it in `0.1.0/stored`, opens with nothing lost.
+//! Every format stored by 0.1.0 (samples in `0.1.0/stored`) loads without data loss.
 
 use prova::course::{State, answer, progress};
 use prova::dashboard::bindings::Command;
@@ -46,7 +46,7 @@ fn a_session_becomes_a_scenario_with_the_users_action() {
 }
 
 #[test]
-fn a_progress_keeps_every_record_when_another_is_added() {
+fn progress_keeps_existing_records_when_one_is_added() {
     let folder = TestDir::with_release_files("progress");
     let read = || progress::parse(PROGRESS, &folder.text(PROGRESS)).value.unwrap();
     let before = read();
@@ -107,8 +107,8 @@ fn stored_answers_load_completely() {
     let folder = TestDir::with_release_files("answers");
     let answers = answer::load("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron", &folder);
     let answers = answers.value.unwrap();
-    let shown = answers.iter().map(|(name, answer)| format!("{name} {}", answer.shown()));
-    assert_eq!(shown.collect::<Vec<_>>(), ["fark_edilme 48", "hazir 352", "tahliye 348"]);
+    let formatted = answers.iter().map(|(name, answer)| format!("{name} {}", answer.shown()));
+    assert_eq!(formatted.collect::<Vec<_>>(), ["fark_edilme 48", "hazir 352", "tahliye 348"]);
 }
 
 #[test]

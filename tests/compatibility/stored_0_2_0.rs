@@ -53,7 +53,7 @@ fn dashboard_and_serve_sessions_replay_their_requests_and_steps() {
 /// `limited` (from a manifest) and `created` (from a request) have limits but no requests, so a
 /// change in defaulting would change the hash in their pods' names.
 #[test]
-fn a_serve_session_still_labels_and_deletes_the_pods_that_it_names() {
+fn serve_session_replays_with_unchanged_pod_names() {
     let folder = TestDir::from_0_2_0("serve");
     let pods = |time: &str, selector: &str| -> Vec<String> {
         let command =
@@ -72,7 +72,7 @@ fn a_serve_session_still_labels_and_deletes_the_pods_that_it_names() {
 
 /// The pod template of `21-x` has limits but no requests.
 #[test]
-fn an_incident_journal_still_labels_the_pod_that_it_names_and_passes() {
+fn incident_journal_replays_with_unchanged_pod_names() {
     let folder = TestDir::from_0_2_0("journals");
     for (incident, label, prefix) in [
         ("05-x", "inspected=true", "pod/vitrin-"),

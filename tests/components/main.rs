@@ -1,4 +1,4 @@
-//! The API server, the node, storage, the scheduler and work queues, each on its own.
+//! Component tests of the API server, node, storage, scheduler and work queues.
 
 mod apiserver;
 #[path = "../dialogue/mod.rs"]

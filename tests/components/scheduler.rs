@@ -17,7 +17,7 @@ use prova::scheduler::node_info::PodInfo;
 use prova::scheduler::queue::{QueueConfig, SchedulingQueue};
 use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
 
-/// One step of a random history.
+/// A randomly generated operation.
 #[derive(Clone, Debug)]
 enum SchedulerOp {
     /// Adds or resizes a node.
@@ -142,9 +142,9 @@ impl SchedulerHarness {
         let labels = [(LABEL_HOSTNAME, name.as_str()), (LABEL_ZONE, zone.as_str())];
         node.metadata.labels = labels.into_iter().collect();
         // Never shrink a node below its requests: that overcommit would not be the scheduler's fault.
-        let (used, count) = self.used(&name);
+        let (node_usage, count) = self.node_usage(&name);
         let amount = |n: i64| Quantity::from_milli(n);
-        node.status.allocatable.insert("cpu".into(), amount(cpu.max(used)));
+        node.status.allocatable.insert("cpu".into(), amount(cpu.max(node_usage)));
         let pods = pods.max(i64::try_from(count).unwrap_or(0));
         node.status.allocatable.insert("pods".into(), amount(pods * 1000));
         let node = Arc::new(node);
@@ -153,10 +153,10 @@ impl SchedulerHarness {
         self.notify_queue(&ClusterEvent::Node { old, new: node });
     }
 
-    /// CPU and number of the pods that the model has on a node.
-    fn used(&self, name: &str) -> (i64, usize) {
-        let here = self.pods.values().filter(|entry| entry.node.as_deref() == Some(name));
-        here.fold((0, 0), |(cpu, count), entry| (cpu + entry.cpu, count + 1))
+    /// The requested CPU and pod count of a node in the model.
+    fn node_usage(&self, name: &str) -> (i64, usize) {
+        let pods = self.pods.values().filter(|entry| entry.node.as_deref() == Some(name));
+        pods.fold((0, 0), |(cpu, count), entry| (cpu + entry.cpu, count + 1))
     }
 
     fn pod(&mut self, app: u8, cpu: i64, port: bool) {
@@ -195,7 +195,7 @@ impl SchedulerHarness {
         }
     }
 
-    /// The pod that was tried, if one was ready.
+    /// Runs one scheduling cycle and returns the attempted pod, if any.
     fn cycle(&mut self, refused: bool) -> Option<u64> {
         let info = self.queue.pop()?;
         let uid = info.pod.metadata.uid;
@@ -234,7 +234,7 @@ impl SchedulerHarness {
     fn check_nodes(&self) {
         for (name, node) in &self.nodes {
             let info = self.snapshot.find(name).expect("a known node is in the picture");
-            let (cpu, count) = self.used(name);
+            let (cpu, count) = self.node_usage(name);
             assert_eq!(info.requested.milli_cpu, cpu, "{name}: CPU as one would add it up");
             assert_eq!(info.pods.len(), count, "{name}: pods as one would count them");
             let list = &node.status.allocatable;
@@ -290,7 +290,7 @@ impl SchedulerHarness {
 
 proptest! {
     #[test]
-    fn a_node_is_never_overcommitted_and_the_counts_are_true(steps in vec(step(), 1..200)) {
+    fn nodes_are_never_overcommitted_and_counts_are_correct(steps in vec(step(), 1..200)) {
         let mut harness = SchedulerHarness::new();
         for step in &steps {
             harness.step(step);

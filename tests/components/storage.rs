@@ -87,7 +87,7 @@ fn claim_without_a_class_gets_a_local_volume() {
 }
 
 #[test]
-fn a_class_that_is_not_there_leaves_its_pod_pending() {
+fn missing_storage_class_leaves_the_pod_pending() {
     let sim = cluster(vec![database(Some("gp2"))]);
     assert_eq!(database_node(&sim), None);
     assert!(has_event(&sim, "storageclass.storage.k8s.io \"gp2\" not found"));

@@ -21,7 +21,7 @@ static BOOK: LazyLock<BookSources> = LazyLock::new(|| {
 });
 
 #[test]
-fn every_claim_of_the_book_is_true_and_every_name_in_it_exists() {
+fn book_claims_hold_and_references_resolve() {
     let found = BOOK.check();
     let faults: Vec<String> = found.faults.iter().map(ToString::to_string).collect();
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
@@ -38,22 +38,22 @@ fn attribute<'t>(html: &'t str, name: &str) -> Option<&'t str> {
 }
 
 #[test]
-fn every_stage_dial_and_drawing_is_a_figure_with_a_name() {
-    let played = &BOOK.played;
-    let counts = [played.stages.len(), played.dials.len(), played.drawings.len()];
+fn every_figure_has_an_accessible_name() {
+    let results = &BOOK.played;
+    let counts = [results.stages.len(), results.dials.len(), results.drawings.len()];
     assert!(counts[0] >= 21 && counts[1] >= 2 && counts[2] >= 14, "{counts:?}");
     // The other diagrams are live figures, which `figures.rs` checks.
-    assert!(played.figures.len() >= 24, "{}", played.figures.len());
-    for (id, html) in played.stages.iter().chain(&played.dials).chain(&played.drawings) {
-        let (opening, inside) = html.trim().split_once('>').expect(id);
+    assert!(results.figures.len() >= 24, "{}", results.figures.len());
+    for (id, html) in results.stages.iter().chain(&results.dials).chain(&results.drawings) {
+        let (opening, body) = html.trim().split_once('>').expect(id);
         assert!(opening.starts_with("<figure ") && !opening.contains("role="), "{id}: {opening}");
         let label = attribute(opening, "aria-labelledby").expect(id);
-        let caption = inside.split_once(&format!("<figcaption id=\"{label}\">")).expect(id).1;
+        let caption = body.split_once(&format!("<figcaption id=\"{label}\">")).expect(id).1;
         assert!(caption.starts_with(|first: char| first != '<'), "{id}: its name is empty");
     }
     // A lane has only colored segments, so it needs a text label.
     for stage in BOOK.stages.iter().flat_map(|(_, entry)| &entry.stages) {
-        let (id, html) = (&stage.id, &played.stages[&stage.id]);
+        let (id, html) = (&stage.id, &results.stages[&stage.id]);
         let lanes =
             html.split("<div class=\"yol\"").skip(1).filter_map(|text| text.split('>').next());
         let has_label = |lane: &&str| {
@@ -65,8 +65,8 @@ fn every_stage_dial_and_drawing_is_a_figure_with_a_name() {
     }
 }
 
-/// The faults of a book that has only chapter 14, without its claims, and with one more sentence.
-fn faults_of_chapter_14(change: impl FnOnce(&mut BookSources), sentence: &str) -> Vec<String> {
+/// Validates a book that has only chapter 14, with its claims removed and one sentence added.
+fn chapter_14_errors(change: impl FnOnce(&mut BookSources), sentence: &str) -> Vec<String> {
     let mut sources = BookSources { rows: Vec::new(), ..BOOK.clone() };
     sources.appendices.retain(|page| page.file.ends_with("sozluk.md"));
     sources.chapters.retain(|chapter| chapter.number() == "14");
@@ -79,7 +79,7 @@ fn faults_of_chapter_14(change: impl FnOnce(&mut BookSources), sentence: &str) -
 
 #[test]
 fn hard_coded_quantity_requires_a_reason() {
-    let faults = |sentence| faults_of_chapter_14(|_| (), sentence);
+    let faults = |sentence| chapter_14_errors(|_| (), sentence);
     assert_eq!(faults("\nPod {{#elle ornek}}kırk saniye{{/elle}} bekler.\n"), [""; 0]);
     for sentence in [
         "\nPod kırk saniye bekler.\n",
@@ -96,7 +96,7 @@ fn changed_default_fails_the_pages_that_cite_it() {
     let change = |sources: &mut BookSources| {
         *sources.played.inputs.get_mut("fark-etme-payi").expect("the input") += 1000;
     };
-    let found = faults_of_chapter_14(change, "");
+    let found = chapter_14_errors(change, "");
     for file in ["book/src/14-", "book/stages/14.ron"] {
         assert!(
             found.iter().any(|text| text.starts_with(file) && text.contains("51")),
@@ -107,7 +107,7 @@ fn changed_default_fails_the_pages_that_cite_it() {
 
 /// Pages must load on a phone over a slow network.
 #[test]
-fn the_stages_of_a_page_stay_under_ten_kilobytes() {
+fn figures_of_a_page_stay_under_ten_kilobytes() {
     for chapter in &BOOK.chapters {
         let stages = directives(&chapter.text).filter(|entry| entry.word == "sahne");
         let bytes: usize = stages.map(|entry| BOOK.played.stages[entry.args].len()).sum();
@@ -131,7 +131,7 @@ fn drawing_at_the_wrong_time_is_rejected() {
 }
 
 #[test]
-fn the_page_of_the_notes_names_every_correction_once() {
+fn notes_page_lists_every_correction_once() {
     let sources = BookSources::read(root());
     let notes = sources.appendices.iter().find(|page| page.file.ends_with("ek-notlar.md"));
     let lists =
@@ -153,8 +153,8 @@ fn choice_questions_have_at_least_three_options() {
     }
 }
 
-/// The faults and the kubectl output of a page that is added to the book.
-fn added_page(text: &str) -> (Vec<String>, String) {
+/// Adds a page to the book and returns its errors and kubectl output.
+fn check_added_page(text: &str) -> (Vec<String>, String) {
     let mut sources = BookSources::read(root());
     let (file, text) = ("book/src/added.md".to_owned(), text.to_owned());
     sources.appendices.push(prova::book::source_loader::Appendix { file, text });
@@ -170,7 +170,7 @@ fn a_wrong_manifest_or_command_fails_at_its_line_with_the_real_output() {
     let page = "{{#manifest a.yaml}}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n{{/manifest}}\n\
                 {{#kubectl first-pod \"10s\"}}\nkubectl apply -f a.yaml\n# shows: created\n\
                 kubectl get pod none\n# fails: NotFound\n{{/kubectl}}\n";
-    let (faults, printed) = added_page(page);
+    let (faults, printed) = check_added_page(page);
     assert!(faults.is_empty() && printed.contains("configmap/a created"), "{faults:?} {printed}");
     for (from, to, line, message) in [
         ("{name: a}", "{name: a, lables: {}}", 2, "lables"),
@@ -179,7 +179,7 @@ fn a_wrong_manifest_or_command_fails_at_its_line_with_the_real_output() {
         ("# fails: NotFound", "", 9, "NotFound"),
         ("{{/kubectl}}", "", 6, "kubectl"),
     ] {
-        let (faults, _) = added_page(&page.replace(from, to));
+        let (faults, _) = check_added_page(&page.replace(from, to));
         let location = format!("book/src/added.md:{line}: ");
         let matches = |fault: &String| fault.starts_with(&location) && fault.contains(message);
         assert!(faults.iter().any(matches), "{to}: {faults:?}");
@@ -236,7 +236,7 @@ mod links {
         parts.filter_map(value).collect()
     }
 
-    /// The bytes of a page, and of the style sheets, scripts and images that it names.
+    /// The size of a page, including its style sheets, scripts and images.
     fn page_bytes(page: &Path, text: &str) -> u64 {
         let sheets = text.split("<link").skip(1).filter_map(|rest| rest.split('>').next());
         let loaded = sheets

@@ -1,4 +1,4 @@
-//! `prova grade`: a folder of students as one table.
+//! Tests `prova grade` on a directory of student submissions.
 
 use prova::course::embedded_assets;
 use serde_json::Value;
@@ -35,7 +35,7 @@ fn csv_grades_escape_formula_like_names() {
 }
 
 #[test]
-fn the_text_and_the_json_say_why_something_was_not_graded() {
+fn text_and_json_report_why_a_submission_was_not_graded() {
     let dir = class("class-text");
     let (_, output) = prova("--lang en grade sinif 05-d", &[], &dir);
     assert!(output.contains("can, 05-d: add --run-programs"), "{output}");

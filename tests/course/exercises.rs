@@ -6,7 +6,7 @@ use crate::side_by_side;
 use prova::course::{chapter, embedded_assets, exercise_author_checks, quiz, ron_loader};
 use prova::texts::Lang;
 
-/// Seeds of every solution.
+/// The number of seeds per solution.
 const SEEDS: u64 = 3;
 
 #[test]
@@ -14,23 +14,23 @@ fn every_exercise_passes_verification() {
     let ids = embedded_assets::exercise_ids();
     assert!(!ids.is_empty());
     // Only `prova learn --verify` checks for duplicate exercises.
-    let wrong = side_by_side::parallel_map(&ids, |id| {
+    let failures = side_by_side::parallel_map(&ids, |id| {
         exercise_author_checks::verify(&[id], SEEDS, Lang::Tr)
     })
     .concat();
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
 #[test]
 fn every_chapter_and_quiz_can_be_read() {
-    let mut wrong = String::new();
+    let mut failures = String::new();
     for path in embedded_assets::chapters() {
         let text = embedded_assets::text(&path).unwrap_or_default();
-        wrong.push_str(&ron_loader::errors(&chapter::parse(&path, text), Lang::Tr));
+        failures.push_str(&ron_loader::errors(&chapter::parse(&path, text), Lang::Tr));
     }
     for path in embedded_assets::quizzes() {
         let text = embedded_assets::text(&path).unwrap_or_default();
-        wrong.push_str(&ron_loader::errors(&quiz::parse(&path, text), Lang::Tr));
+        failures.push_str(&ron_loader::errors(&quiz::parse(&path, text), Lang::Tr));
     }
-    assert!(wrong.trim().is_empty(), "\n{wrong}");
+    assert!(failures.trim().is_empty(), "\n{failures}");
 }

@@ -83,7 +83,7 @@ fn every_figure_kind_shows_a_fault_and_its_repair() {
     ];
     for (id, key, millis, repair, marker) in cases {
         let mut page = FigurePage::new(&figure(&sources, id));
-        // Early moments are cheap to reach.
+        // Early times are faster to simulate.
         match id {
             "olcek" => {
                 (page.request["spec"]["from"], page.request["at"]) = (json!(0), json!(50_000))
@@ -160,17 +160,16 @@ fn invalid_figure_is_reported_with_its_line() {
         (|entry| entry.still = "3s".parse().expect("a time"), "`from`"),
         (|entry| entry.buttons.push("node:n9".to_owned()), "node:n9"),
     ];
-    let whole = load_book();
+    let book = load_book();
     for (change, named) in cases {
-        let mut wrong = figure(&whole, "kume");
-        change(&mut wrong);
+        let mut invalid = figure(&book, "kume");
+        change(&mut invalid);
         let stages = prova::book::chapter_ron_schema::ChapterSpec {
-            figures: vec![wrong],
+            figures: vec![invalid],
             ..Default::default()
         };
         let stages = vec![("book/stages/02.ron".to_owned(), stages)];
-        let mut sources =
-            BookSources { root: whole.root.clone(), stages, ..BookSources::default() };
+        let mut sources = BookSources { root: book.root.clone(), stages, ..BookSources::default() };
         sources.play();
         let [fault] = sources.faults.as_slice() else { panic!("{named}: {:?}", sources.faults) };
         assert!(fault.line > 1 && fault.what.contains(named), "{fault}");

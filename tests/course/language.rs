@@ -28,7 +28,7 @@ fn scenarios() -> String {
 }
 
 #[test]
-fn every_word_of_the_language_is_used_by_a_scenario() {
+fn every_keyword_is_used_by_a_scenario() {
     let text = scenarios();
     let words = Action::WORDS.iter().chain(EXPECTATIONS);
     let unused: Vec<_> = words.filter(|word| !text.contains(&format!("{word}("))).collect();
@@ -49,7 +49,7 @@ fn template_loads_without_diagnostics() {
 }
 
 #[test]
-fn a_scenario_may_ask_for_an_older_kubernetes() {
+fn scenario_can_select_an_older_kubernetes_version() {
     let flag = "kube-controller-manager.MaxUnavailableStatefulSet";
     let load = |cluster: &str| {
         let text = format!("(title: \"t\", cluster: ({cluster}))");
@@ -102,8 +102,8 @@ fn old_settings_are_accepted_or_suggest_replacements() {
 fn old_progress_file_loads_completely() {
     let text = sample("progress-0.1.0.ron");
     let progress = parse("ilerleme.ron", &text).value.unwrap();
-    let written = progress.to_text();
-    assert!(text.lines().all(|line| written.contains(line)), "{written}");
+    let serialized = progress.to_text();
+    assert!(text.lines().all(|line| serialized.contains(line)), "{serialized}");
     let states: Vec<ExerciseState> =
         progress.exercises.values().map(|record| record.state).collect();
     assert_eq!(
@@ -190,7 +190,7 @@ fn turkish_texts_follow_the_glossary_and_suffix_rules() {
         "kendi kümen ",
     ];
     for (name, text) in &files {
-        // A heading of the course notes is quoted as it stands there.
+        // A heading from the course notes is quoted verbatim.
         let text = text.to_lowercase().replace("log replikasyonu", "");
         for word in banned.iter().chain(&odd) {
             assert!(!text.contains(word), "{name}: {word}");

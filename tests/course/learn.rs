@@ -109,7 +109,7 @@ fn repair_recovers_records_around_a_corrupt_one() {
 }
 
 #[test]
-fn a_record_that_cannot_be_read_is_named() {
+fn unreadable_record_is_reported_by_name() {
     let dir = test_dir("lost");
     let text = progress_text(&[(FIRST, ExerciseState::Done, 1), (SECOND, ExerciseState::Tried, 2)]);
     write_file(&dir, PROGRESS, &text.replace("state: tried", "state: denedim"));
@@ -147,7 +147,7 @@ fn unreadable_progress_is_backed_up_and_nothing_is_restored() {
 fn repair_merges_the_best_records_from_backups() {
     let dir = test_dir("aside");
     let now = [(FIRST, ExerciseState::Tried, 1), (SECOND, ExerciseState::Done, 1)];
-    let one = [
+    let first = [
         (FIRST, ExerciseState::Done, 2),
         (SECOND, ExerciseState::Tried, 9),
         (THIRD, ExerciseState::Tried, 2),
@@ -155,7 +155,7 @@ fn repair_merges_the_best_records_from_backups() {
     let two = [(FIRST, ExerciseState::Done, 5), (THIRD, ExerciseState::Skipped, 0)];
     let (aside, aside_two) = (format!("{PROGRESS}.bozuk"), format!("{PROGRESS}.bozuk-2"));
     write_file(&dir, PROGRESS, &progress_text(&now));
-    write_file(&dir, &aside, &progress_text(&one));
+    write_file(&dir, &aside, &progress_text(&first));
     write_file(&dir, &aside_two, &progress_text(&two));
     let (code, stdout, stderr) = learn(&["--repair"], &dir, "");
     assert_eq!((code, stderr.as_str()), (0, ""));
@@ -174,7 +174,7 @@ fn repair_merges_the_best_records_from_backups() {
     assert_eq!(record(THIRD), (ExerciseState::Tried, 2));
     assert_eq!(
         (read(&dir, &aside), read(&dir, &aside_two)),
-        (progress_text(&one), progress_text(&two))
+        (progress_text(&first), progress_text(&two))
     );
     // A second repair changes nothing.
     let before = read(&dir, PROGRESS);
@@ -186,9 +186,14 @@ fn repair_merges_the_best_records_from_backups() {
 #[test]
 fn repair_rebuilds_progress_from_workspace_files() {
     let dir = test_dir("desk");
-    let (wrong, untouched, torn) = ("03-a-sirala", "05-b-olay-kayboldu", "17-c-cogunluksuz-magaza");
+    let (incorrect, untouched, torn) =
+        ("03-a-sirala", "05-b-olay-kayboldu", "17-c-cogunluksuz-magaza");
     write_file(&dir, &workspace_path(FIRST, "answer.ron"), exercise_asset(FIRST, "solution.ron"));
-    write_file(&dir, &workspace_path(wrong, "answer.ron"), exercise_asset(wrong, "yanlis.ron"));
+    write_file(
+        &dir,
+        &workspace_path(incorrect, "answer.ron"),
+        exercise_asset(incorrect, "yanlis.ron"),
+    );
     let start = exercise_asset(untouched, "start.ron").replace('\n', "\r\n");
     write_file(&dir, &workspace_path(untouched, "answer.ron"), &start);
     write_file(&dir, &workspace_path(torn, "scenario.ron"), "(title: ");
@@ -196,7 +201,7 @@ fn repair_rebuilds_progress_from_workspace_files() {
     assert_eq!(code, 0, "{stderr}");
     let file = workspace_path(FIRST, "answer.ron");
     assert!(stdout.contains(&format!("{FIRST}: bitti · dosyanız geçiyor: {file}")), "{stdout}");
-    for id in [wrong, torn] {
+    for id in [incorrect, torn] {
         assert!(stdout.contains(&format!("{id}: denendi · dosyanız henüz geçmiyor")), "{stdout}");
     }
     assert!(!stdout.contains(untouched), "{stdout}");
@@ -209,11 +214,11 @@ fn repair_rebuilds_progress_from_workspace_files() {
     write_file(
         &dir,
         PROGRESS,
-        &progress_text(&[(wrong, ExerciseState::Done, 4), (torn, ExerciseState::Skipped, 0)]),
+        &progress_text(&[(incorrect, ExerciseState::Done, 4), (torn, ExerciseState::Skipped, 0)]),
     );
     let (_, stdout, _) = learn(&["--repair"], &dir, "");
     assert!(stdout.contains("geri yüklenen kayıt: 1, zaten yerinde olan: 2"), "{stdout}");
-    assert_eq!(progress(&dir).state(wrong), ExerciseState::Done);
+    assert_eq!(progress(&dir).state(incorrect), ExerciseState::Done);
     assert_eq!(progress(&dir).state(torn), ExerciseState::Skipped);
 }
 

@@ -19,7 +19,7 @@ fn test_dir(name: &str) -> PathBuf {
     folder
 }
 
-/// The exit code, and both streams.
+/// Returns the exit code and the combined stdout and stderr.
 fn learn(dir: &Path, args: &[&str]) -> (i32, String) {
     let mut command = crate::program::command();
     command.args(["--lang", "en", "learn"]).args(args).current_dir(dir).stdin(Stdio::null());
@@ -37,7 +37,7 @@ fn edit(file: &Path, from: &str, to: &str) {
 }
 
 #[test]
-fn an_old_answer_counts_until_a_manifest_is_changed() {
+fn legacy_solution_is_graded_until_a_manifest_is_edited() {
     let dir = test_dir("old");
     let old = dir.join(ROLE).join("scenario.ron");
     std::fs::write(&old, OLD_SOLUTION.replace("name: view", "name: edit")).unwrap();
@@ -87,7 +87,7 @@ fn a_skipped_exercise_shows_its_solution() {
 }
 
 #[test]
-fn a_file_that_is_no_manifest_is_reported_at_that_file() {
+fn non_manifest_file_is_reported_with_its_path() {
     let dir = test_dir("no-manifest");
     for text in ["hello\n", "kind: RoleBinding\n"] {
         std::fs::write(dir.join(ROLE).join("rapor.yaml"), text).unwrap();
@@ -109,7 +109,7 @@ fn journal_write_does_not_overwrite_concurrent_changes() {
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
         let mut slow = command.spawn().unwrap();
         let mut input = slow.stdin.take().unwrap();
-        // More than a pipe holds: once it is written, the command has read the journal.
+        // This exceeds the pipe buffer, so the write returns only after the command has read the journal.
         input.write_all(format!("# {}\n", "-".repeat(97)).repeat(3_000).as_bytes()).unwrap();
         assert_eq!(learn(&dir, &[&["09-x"], other].concat()).0, 0);
         let journal = std::fs::read_to_string(dir.join(JOURNAL)).unwrap();

@@ -5,7 +5,7 @@
 use std::io::Write as _;
 use std::process::Stdio;
 
-use prova::course::quiz::{QuizKind, of_chapter};
+use prova::course::quiz::{QuizKind, chapter_quiz};
 
 /// Exit code, stdout and stderr of `prova quiz …` with these lines typed.
 fn prova(args: &[&str], typed: &str) -> (i32, String, String) {
@@ -26,17 +26,17 @@ fn prova(args: &[&str], typed: &str) -> (i32, String, String) {
 
 /// A line with the right answer to each question of a chapter.
 fn right_answers(id: &str) -> String {
-    let questions = of_chapter(id).unwrap().value.unwrap();
+    let questions = chapter_quiz(id).unwrap().value.unwrap();
     let line = |kind: &QuizKind| match kind {
         QuizKind::Choice(choice) => {
             let numbered = choice.options.iter().enumerate().filter(|(_, entry)| entry.right);
             numbered.map(|(at, _)| (at + 1).to_string()).collect::<Vec<_>>().join(",")
         }
         QuizKind::Order(right) => {
-            let mut shown = right.clone();
-            shown.sort();
+            let mut choices = right.clone();
+            choices.sort();
             let position =
-                |word: &String| shown.iter().position(|entry| entry == word).unwrap() + 1;
+                |word: &String| choices.iter().position(|entry| entry == word).unwrap() + 1;
             right.iter().map(|word| position(word).to_string()).collect::<Vec<_>>().join(",")
         }
         QuizKind::Number(number) => number.is.to_string(),
@@ -49,7 +49,7 @@ fn right_answers(id: &str) -> String {
 fn correct_answers_pass_the_quiz() {
     for number in ["02", "03", "05", "12", "14", "17"] {
         let (code, out, _) = prova(&["quiz", number], &right_answers(number));
-        let all = of_chapter(number).unwrap().value.unwrap().len();
+        let all = chapter_quiz(number).unwrap().value.unwrap().len();
         assert_eq!(code, 0, "{number}: {out}");
         assert!(out.contains(&format!("puan: {all}/{all}")), "{out}");
         assert!(!out.contains("yanlış\n"), "{out}");

@@ -1,4 +1,4 @@
-//! Turkish search: a hundred queries as people type them, and the page that each must bring up.
+//! Tests Turkish search with a hundred realistic queries and their expected pages.
 
 use std::path::Path;
 use std::process::Command;
@@ -127,18 +127,24 @@ fn book() -> String {
 }
 
 #[test]
-fn a_hundred_queries_bring_up_their_pages() {
+fn queries_return_their_expected_pages() {
     let index = book();
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for (query, expected) in QUERIES {
         let found = find(&index, query);
         if !found.iter().take(TOP_RESULTS).any(|page| page.starts_with(expected)) {
             let rank = found.iter().position(|page| page.starts_with(expected));
             let first: Vec<&String> = found.iter().take(TOP_RESULTS + 2).collect();
-            wrong.push(format!("{query}: {expected} at {rank:?}; first {first:?}"));
+            failures.push(format!("{query}: {expected} at {rank:?}; first {first:?}"));
         }
     }
-    assert!(wrong.is_empty(), "{} of {}\n{}", wrong.len(), QUERIES.len(), wrong.join("\n"));
+    assert!(
+        failures.is_empty(),
+        "{} of {}\n{}",
+        failures.len(),
+        QUERIES.len(),
+        failures.join("\n")
+    );
     assert_eq!(QUERIES.len(), 100);
 }
 

@@ -1,4 +1,4 @@
-//! The user's data folder: it seeds a new folder, remembers the language, and is no part of grading.
+//! The user data directory initializes new workspaces, stores the language, and is ignored by grading.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -48,7 +48,7 @@ fn new_directory_inherits_progress_and_language() {
 }
 
 #[test]
-fn grading_neither_seeds_a_students_folder_nor_absorbs_its_progress() {
+fn grading_does_not_sync_progress_with_user_data() {
     let [teacher, student, empty, data, students_data] = folders();
     prova("learn 02-a --skip", (&teacher, &data), "");
     prova("learn 03-a --skip", (&student, &students_data), "");

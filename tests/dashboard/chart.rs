@@ -69,7 +69,7 @@ fn assert_in_order(text: &str, parts: &[&str]) {
 }
 
 #[test]
-fn the_formula_names_what_limits_its_result() {
+fn formula_shows_the_limiting_factor() {
     let mut app = shop(CPU, QUICK, English::options());
     assert_in_order(&formula_at(&mut app, "145s"), &["ceil(3 pods × CPU", "3 pods. maxReplicas"]);
     assert_in_order(&formula_at(&mut app, "205s"), &["= 1 pod.", "3 pods, the highest", "90 s"]);
@@ -96,7 +96,7 @@ fn chart_is_independent_of_seek_history() {
 }
 
 #[test]
-fn why_leads_from_a_pod_to_the_step_that_changed_the_load() {
+fn causal_chain_links_a_pod_to_the_load_change() {
     let mut app = shop(CPU, QUICK, English::options());
     keys(&mut app, "g 140s enter w");
     let up =

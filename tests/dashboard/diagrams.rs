@@ -77,7 +77,7 @@ fn admission_stage_lists_its_mutations() {
 }
 
 #[test]
-fn a_request_ends_at_the_link_that_broke() {
+fn request_diagram_stops_at_the_failed_hop() {
     for (name, moment, expected, cause) in [
         ("node-failure", "50s", "", "kaybolmadı"),
         ("node-failure", "109500ms", "pod: yanıt yok", "n2 adlı düğüm çöktü"),

@@ -39,8 +39,8 @@ fn every_built_in_bookmark_has_an_english_name() {
 }
 
 #[test]
-fn a_bookmark_is_shown_in_the_language_and_found_in_both() {
-    for (options, shown, other) in [
+fn bookmark_is_localized_and_found_in_both_languages() {
+    for (options, expected, other) in [
         (English::options(), "noticed", "fark edildi"),
         (DisplayOptions::default(), "fark edildi", "noticed"),
     ] {
@@ -52,7 +52,7 @@ fn a_bookmark_is_shown_in_the_language_and_found_in_both() {
             for line in ["", "3 / ! enter"] {
                 keys(&mut app, line);
                 let text = screen_text(&mut app);
-                assert!(text.contains(shown) && !text.contains(other), "{text}");
+                assert!(text.contains(expected) && !text.contains(other), "{text}");
             }
         }
     }

@@ -75,7 +75,7 @@ fn messages_view_shows_pod_startup_in_six_arrows() {
 fn each_view_reports_a_failed_node() {
     let mut app = open_with_keys("node-failure", "g 125s enter");
     assert_shows(&mut app, "2", &["istenen durumda değil", "n2 Unknown; database 0/1 hazır"]);
-    // The system's pods on the dead node stay in sight; the healthy ones are one row.
+    // System pods on the failed node stay visible; healthy ones are collapsed into one row.
     let folded = assert_shows(&mut app, ": pods enter", &["kube-proxy", "sistem podu"]);
     assert!(!folded.contains("kube-apiserver"), "{folded}");
     keys(&mut app, &format!("{} enter", "down ".repeat(30)));
@@ -91,7 +91,7 @@ fn each_view_reports_a_failed_node() {
 }
 
 #[test]
-fn a_note_is_not_drawn_as_a_reversed_block() {
+fn note_is_not_drawn_in_reverse_video() {
     let mut app = open_with_keys("deleted-claim", "tab");
     let buffer = cells(&app.screen(), app.look().theme);
     let reversed = buffer.content.iter().filter(|cell| cell.modifier.contains(Modifier::REVERSED));

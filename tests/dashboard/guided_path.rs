@@ -64,7 +64,7 @@ fn enter_alone_leads_from_the_first_page_to_the_second_chapter() {
     assert!(all.contains("│ kind: Deployment") && all.contains("deployment.apps/web created"));
 }
 
-/// Text steps cost nothing, and a run is not waited for. Only the prompt needs its cluster.
+/// This is fast because runs are skipped; only the kubectl prompt needs a cluster.
 #[test]
 fn every_chapter_leads_to_the_next_and_the_last_to_the_overview() {
     let mut app = start_course(None, (80, 24));
@@ -86,13 +86,13 @@ fn every_chapter_leads_to_the_next_and_the_last_to_the_overview() {
 }
 
 #[test]
-fn a_translation_has_the_steps_of_its_chapter() {
+fn translated_chapter_has_the_same_steps() {
     for path in embedded_assets::chapters() {
         let id = path.trim_start_matches("book/src/").trim_end_matches(".md");
         let [turkish, english] = [Lang::Tr, Lang::En].map(|lang| {
             let steps = load_lesson(id, lang).expect("a chapter").expect("it is read").steps;
-            let kept = steps.iter().filter(|step| !matches!(step, LessonStep::Read(_)));
-            kept.map(std::mem::discriminant).collect::<Vec<_>>()
+            let interactive = steps.iter().filter(|step| !matches!(step, LessonStep::Read(_)));
+            interactive.map(std::mem::discriminant).collect::<Vec<_>>()
         });
         assert_eq!(turkish, english, "{id}");
     }
@@ -150,7 +150,7 @@ fn a_new_session_resumes_with_the_quiz_results_of_the_last() {
 }
 
 #[test]
-fn no_headline_or_countdown_answers_an_open_prediction() {
+fn headlines_and_countdowns_do_not_reveal_a_pending_prediction() {
     let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g 59s enter pgdn");
     let text = screen_text(&mut app);
@@ -176,7 +176,7 @@ fn chart_fits_a_short_screen_and_is_hidden_during_a_prediction() {
 }
 
 #[test]
-fn the_passage_beside_the_chart_withholds_the_answer_of_an_open_prediction() {
+fn lesson_text_does_not_reveal_a_pending_prediction() {
     let options = DisplayOptions { size: (120, 60), ..DisplayOptions::default() };
     let mut app = open("scale-up", options);
     let mut text_after = |line: &str| {

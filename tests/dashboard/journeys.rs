@@ -70,7 +70,7 @@ fn long_seek_is_cancelable_and_reaches_its_target() {
     assert_eq!(app.digest(), Some(end));
     let last = step(&mut app);
     assert!(last > 30_000, "{last} steps are no long way");
-    // Back by one step and to a step: from the beginning, there are no checkpoints.
+    // There are no checkpoints, so seeking backwards replays from the start.
     for (line, expected) in [("left", last - 1), ("g #20000 enter", 20_000), ("home", 0)] {
         press_keys(&mut app, line);
         assert_eq!(app.is_chasing(), expected > 0, "{line}");
@@ -137,7 +137,7 @@ fn seek_in_a_small_cluster_is_immediate() {
     assert_eq!(digests.len(), 6, "{digests:?}");
 }
 
-/// More pods and keys than a page reads one by one.
+/// Too many pods and keys for a page to list individually.
 const LARGE_CLUSTER: &str = r#"(
     title: "Kalabalık",
     until: "1m",
@@ -181,7 +181,7 @@ fn large_cluster_counts_match_the_store() {
     };
     assert_shows("g 30s enter :etcd enter", &["pods/", "minions/", "502 anahtar"]);
     assert_shows("/ pods enter", &["pods/", "alt klasörlerin"]);
-    // The last of all by name, and all of one state.
+    // Filter for the last names in sort order, and by status.
     assert_shows(": pods space takim-2/uygulama-9- enter", &["Pod (100+)", "takim-2/uygulama-9-"]);
     assert_shows(": pods space running enter", &["Pod (200+)"]);
     assert_shows(": pods space Pending enter", &["Pod (0+)"]);

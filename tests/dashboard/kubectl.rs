@@ -16,7 +16,7 @@ fn prompt(size: (u16, u16)) -> App {
     app
 }
 
-/// Runs a line and returns what a screen reader says then.
+/// Runs a command and returns the screen reader text.
 fn run(app: &mut App, line: &str) -> String {
     app.paste(line);
     keys(app, "enter");
@@ -37,7 +37,7 @@ fn prompt_input(app: &mut App) -> String {
 }
 
 #[test]
-fn a_read_answers_at_the_current_moment_and_changes_nothing() {
+fn read_returns_current_state_without_changing_the_run() {
     let mut app = prompt((80, 24));
     let digest = app.digest();
     assert!(!run(&mut app, "kubectl get nodes").contains("NotReady"));
@@ -57,7 +57,7 @@ fn the_picture_stays_visible_where_there_is_room() {
 }
 
 #[test]
-fn tab_completes_verbs_kinds_and_names_and_arrows_recall() {
+fn tab_completes_and_arrows_navigate_history() {
     let mut app = prompt((80, 24));
     keys(&mut app, "descr tab deploym tab fr tab");
     assert_eq!(prompt_input(&mut app), "describe deployments frontend ");
@@ -79,7 +79,7 @@ fn long_output_scrolls_back_to_its_command() {
 }
 
 #[test]
-fn a_watch_follows_the_clock_until_it_is_stopped_or_time_goes_back() {
+fn watch_streams_until_stopped_or_rewound() {
     let mut app = prompt((80, 24));
     assert_contains(&run(&mut app, "get nodes -w"), "the clock is paused");
     keys(&mut app, ": goto space 100s enter + + + +");
@@ -145,7 +145,7 @@ fn the_menu_shows_kubectl_lines_except_for_faults() {
 }
 
 #[test]
-fn a_key_file_that_already_uses_the_key_of_the_prompt_keeps_it() {
+fn custom_binding_overrides_the_default_prompt_key() {
     let keys =
         key_bindings_parser::parse("tuslar.ron", r#"(version: 1, keys: {"why": ["K"]})"#).value;
     let keys = keys.expect("the file is valid");

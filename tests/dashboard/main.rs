@@ -45,7 +45,7 @@ use stage::{English, keys, open, screen_text, settle};
 const SIZES: [(u16, u16); 3] = [(60, 16), (80, 24), (120, 36)];
 
 #[test]
-fn golden_screens_of_every_view() {
+fn views_match_their_snapshots() {
     for lang in [Lang::Tr, Lang::En] {
         for size in SIZES {
             let mut app =
@@ -120,11 +120,11 @@ fn the_node_failure_can_be_played_rewound_explained_forked_and_compared() {
     let pod = stage::newest_pod(&mut app);
     app.point(prova::dashboard::app::Focus::Main, &pod);
     app.press(KeyPress::letter('w'));
-    let why = screen_text(&mut app);
-    assert!(why.contains("n2") && why.contains("Neden?"), "{why}");
+    let causes = screen_text(&mut app);
+    assert!(causes.contains("n2") && causes.contains("Neden?"), "{causes}");
     assert!(
-        why.contains("elektriği kes") || why.contains("çök"),
-        "the chain ends at the fault: {why}"
+        causes.contains("elektriği kes") || causes.contains("çök"),
+        "the chain ends at the fault: {causes}"
     );
     // Fork with a shorter toleration; the same moment, another branch.
     keys(&mut app, "esc c enter unreachable-toleration enter");
@@ -153,19 +153,19 @@ fn key_bar_and_help_match_the_bindings() {
     let mut app =
         open("node-failure", DisplayOptions { size: (200, 60), ..DisplayOptions::default() });
     let (bar, table) = (app.screen().bar, Keymap::default());
-    let shown = |row: &KeyBinding| table.shown(row.command);
+    let key_label = |row: &KeyBinding| table.shown(row.command);
     for hint in &bar {
         // The Tab hint names its destination; the other hints name their action.
-        let leads = |row: &KeyBinding| row.command == Command::Panel && shown(row) == hint.key;
+        let leads = |row: &KeyBinding| row.command == Command::Panel && key_label(row) == hint.key;
         let names = |row: &KeyBinding| row.bar.is_some_and(|bar| bar.tr == hint.word);
         let row = BINDINGS.iter().find(|row| names(row) || leads(row));
         let both = ["←→", "⇧←→"].contains(&hint.key.as_str());
-        assert!(row.is_some_and(|row| both || shown(row).starts_with(&hint.key)), "{hint:?}");
+        assert!(row.is_some_and(|row| both || key_label(row).starts_with(&hint.key)), "{hint:?}");
     }
     app.command(Command::Help);
     let help = sentences(&app.screen()).join("\n");
     for row in BINDINGS {
-        assert!(help.contains(row.help.tr) && help.contains(&shown(row)), "{:?}", row.command);
+        assert!(help.contains(row.help.tr) && help.contains(&key_label(row)), "{:?}", row.command);
     }
     for view in VIEWS {
         assert!(help.contains(view.name.tr), "{}", view.id);
@@ -187,7 +187,7 @@ fn plain_transcript_covers_the_screen_text() {
             let heads = stage::headers(&screen.panels[0].page);
             let transcript = format!("{} {heads}", sentences(&screen).join(" "));
             let drawn = text(&cells(&screen, app.look().theme));
-            // Without the clock above, and the timeline, the tabs and the bar below.
+            // Exclude the clock, timeline, tabs and key bar.
             let rows: Vec<&str> = drawn.lines().collect();
             let body = &rows[2..rows.len() - 6];
             for word in body

@@ -15,7 +15,7 @@ fn small() -> DisplayOptions {
     DisplayOptions { size: (80, 24), ..DisplayOptions::default() }
 }
 
-/// The picture holds all these texts, and the headline does not say that all is well.
+/// Asserts that the screen contains all `parts` and that the headline does not report a healthy cluster.
 #[track_caller]
 fn assert_shows_problem(text: &str, parts: &[&str]) {
     let picture: String = text.lines().skip(2).collect();
@@ -62,7 +62,7 @@ fn a_new_pod_is_followed_from_the_scheduler_to_the_runtime() {
 }
 
 #[test]
-fn a_service_without_endpoints_is_shown_and_a_sound_one_is_not() {
+fn only_services_without_endpoints_are_highlighted() {
     let text = screen_at(&mut open_text(&stall_scenario("stal", ""), small()), "20s");
     assert_shows_problem(&text, &["hiç uç yok", "app=stal ", "app=stall", "▀▄ ▄▀"]);
     let text = screen_at(&mut open_text(&stall_scenario("stall", ""), small()), "20s");
@@ -85,7 +85,7 @@ fn data_is_shown_on_its_disk_until_it_is_lost() {
 }
 
 #[test]
-fn configuration_is_missing_then_stale_and_a_secret_stays_hidden() {
+fn map_shows_missing_and_stale_config_but_hides_secrets() {
     let mut app = open("missing-config", small());
     assert_shows_problem(&screen_at(&mut app, "30s"), &["tarif", "böyle bir nesne yok"]);
     let text = screen_at(&mut app, "185s");

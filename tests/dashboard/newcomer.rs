@@ -1,4 +1,4 @@
-//! What a learner sees and types in the course on a screen of 80 columns and 24 rows.
+//! Tests the course on an 80x24 screen.
 
 use prova::course::exercise_attempt::MORE_SEEDS;
 use prova::course::lesson_steps::{LessonStep, load_lesson};
@@ -48,10 +48,10 @@ fn failure_on_every_seed_is_not_reported_as_seed_dependent() {
 fn enter_is_ignored_while_more_seeds_are_checked() {
     let mut app = open_exercise("14-b-alarmi-kisalt", "solution.ron", small());
     app.effects();
-    for (played, seed) in MORE_SEEDS.enumerate() {
+    for (index, seed) in MORE_SEEDS.enumerate() {
         keys(&mut app, "enter");
         let text = screen_text(&mut app);
-        assert!(text.contains(&format!("yeniden deneniyor ({played}/20); bekleyin.")), "{text}");
+        assert!(text.contains(&format!("yeniden deneniyor ({index}/20); bekleyin.")), "{text}");
         assert_eq!(app.effects(), []);
         app.news(GradingUpdate::Seed { seed, lines: Vec::new() });
     }
@@ -59,7 +59,7 @@ fn enter_is_ignored_while_more_seeds_are_checked() {
 }
 
 #[test]
-fn the_page_keys_scroll_the_task_and_the_bar_names_the_arrows_and_kubectl() {
+fn page_keys_scroll_the_task_and_key_bar_shows_arrows_and_kubectl() {
     let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", small());
     let digest = app.digest();
     keys(&mut app, "pgup pgup pgup pgup");
@@ -106,7 +106,7 @@ fn typing_closes_the_hint_and_the_next_incident_has_a_fresh_terminal() {
 }
 
 #[test]
-fn a_result_shows_the_moment_of_its_outcome() {
+fn result_step_shows_the_time_of_the_outcome() {
     let is_result =
         |step: &LessonStep| matches!(step, LessonStep::WatchStep(watch) if watch.answers.is_some());
     let mut app = at_step("04-kapidaki-uc-bekci", is_result);

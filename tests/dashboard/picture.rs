@@ -36,14 +36,14 @@ fn tinted_cells(buffer: &Buffer, tints: &[Tint]) -> Vec<(u16, u16)> {
     };
     let width = usize::from(buffer.area.width);
     let found = buffer.content.iter().enumerate().filter(|(_, cell)| is_tinted(cell));
-    found.map(|(index, _)| (index % width, index / width)).map(narrow).collect()
+    found.map(|(index, _)| (index % width, index / width)).map(to_u16_point).collect()
 }
 
-fn narrow((x, y): (usize, usize)) -> (u16, u16) {
+fn to_u16_point((x, y): (usize, usize)) -> (u16, u16) {
     (u16::try_from(x).expect("a column"), u16::try_from(y).expect("a row"))
 }
 
-/// The columns of a machine: from its name in the band to the next name there.
+/// The column range of a node, from its name in the header to the next name.
 fn columns(buffer: &Buffer, nodes: &[&str], node: &str) -> std::ops::RangeInclusive<u16> {
     let area = buffer.area;
     let chars = |row: u16| -> Vec<char> {
@@ -58,10 +58,10 @@ fn columns(buffer: &Buffer, nodes: &[&str], node: &str) -> std::ops::RangeInclus
     let all =
         |row: Vec<char>| nodes.iter().map(|name| find(&row, name)).collect::<Option<Vec<usize>>>();
     let positions = rows.filter_map(all).next().expect("a row with the names of all nodes");
-    let number = nodes.iter().position(|one| *one == node).expect("a node");
-    let narrow = |column: usize| u16::try_from(column).expect("a column");
-    let end = positions.get(number + 1).map_or(area.width - 1, |next| narrow(*next) - 2);
-    narrow(positions[number]) - 1..=end
+    let number = nodes.iter().position(|name| *name == node).expect("a node");
+    let to_u16_point = |column: usize| u16::try_from(column).expect("a column");
+    let end = positions.get(number + 1).map_or(area.width - 1, |next| to_u16_point(*next) - 2);
+    to_u16_point(positions[number]) - 1..=end
 }
 
 const SHOP: [&str; 3] = ["n1", "n2", "n3"];
@@ -86,11 +86,11 @@ fn partition_colors_only_the_affected_nodes_orange() {
         let mut app = open_at("partition", "118200ms", size);
         let buffer = render(&mut app);
         assert!(tinted_cells(&buffer, &[Tint::Lost]).is_empty(), "{}", screen_text(&mut app));
-        let (one, two) = (columns(&buffer, &ZONES, "b1"), columns(&buffer, &ZONES, "b2"));
+        let (first, second) = (columns(&buffer, &ZONES, "b1"), columns(&buffer, &ZONES, "b2"));
         let orange = tinted_cells(&buffer, &[Tint::Wait, Tint::Held]);
         assert!(orange.len() > 20, "it cannot be missed");
-        let inside = |(x, _): &&(u16, u16)| one.start() <= x && x <= two.end();
-        let outside: Vec<_> = orange.iter().filter(|cell| !inside(cell)).collect();
+        let is_inside = |(x, _): &&(u16, u16)| first.start() <= x && x <= second.end();
+        let outside: Vec<_> = orange.iter().filter(|cell| !is_inside(cell)).collect();
         assert!(outside.is_empty(), "{size:?}: {outside:?}\n{}", screen_text(&mut app));
     }
 }
@@ -139,7 +139,7 @@ fn heartbeats_animate_only_during_playback() {
         app.tick(Span::millis(50));
     }
     assert_eq!(render(&mut app), before, "nothing moves while it stands");
-    // One virtual second a second.
+    // Play at one virtual second per real second.
     app.command(Command::Slower);
     app.press(KeyPress::letter(' '));
     let mut rows = Vec::new();
@@ -149,7 +149,7 @@ fn heartbeats_animate_only_during_playback() {
     }
     rows.dedup();
     assert!(rows.len() >= 3, "it is seen on its way: {rows:?}");
-    assert!(rows[..3].is_sorted_by(|one, next| one > next), "it climbs: {rows:?}");
+    assert!(rows[..3].is_sorted_by(|row, next| row > next), "it climbs: {rows:?}");
 }
 
 #[test]
@@ -235,7 +235,7 @@ fn heartbeats_continue_after_a_containerd_crash() {
 }
 
 #[test]
-fn two_faults_of_one_moment_have_their_own_lines() {
+fn simultaneous_faults_get_separate_lines() {
     let text = screen_text(&mut open_at("quorum-loss", "60500ms", (120, 36)));
     for note in ["etcd-1 adlı üye çöktü", "etcd-2 adlı üye çöktü"] {
         assert_eq!(text.matches(note).count(), 1, "{note}: {text}");
@@ -252,10 +252,10 @@ fn why_subject(app: &mut App) -> Option<String> {
 #[test]
 fn why_without_a_selection_explains_the_latest_change() {
     // The node is marked Unknown; a pod is evicted five minutes later, while the node is still down.
-    for (moment, about) in [("108674ms", "node/n2"), ("80s", "node/n2"), ("52s", "node/n1")] {
+    for (moment, subject) in [("108674ms", "node/n2"), ("80s", "node/n2"), ("52s", "node/n1")] {
         let mut app = open_at("node-failure", moment, (120, 36));
         keys(&mut app, "w");
-        assert_eq!(why_subject(&mut app).as_deref(), Some(about), "{moment}");
+        assert_eq!(why_subject(&mut app).as_deref(), Some(subject), "{moment}");
     }
     let mut app = open_at("quorum-loss", "60500ms", (120, 36));
     keys(&mut app, "w");
@@ -268,8 +268,8 @@ fn large_screen_shows_the_why_panel_automatically() {
     let text = FULL.replace("400", "40");
     let options = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
     let mut app = open_text_at(&text, "60s", options);
-    let about = why_subject(&mut app).expect("a panel with the causes");
-    assert!(about.starts_with("pod/frontend-"), "{about}\n{}", screen_text(&mut app));
+    let subject = why_subject(&mut app).expect("a panel with the causes");
+    assert!(subject.starts_with("pod/frontend-"), "{subject}\n{}", screen_text(&mut app));
     let mut app = open_text_at(&text, "25s", options);
     assert_eq!(why_subject(&mut app).as_deref(), Some(""), "there is nothing to ask");
     let text = screen_text(&mut app);
@@ -362,21 +362,21 @@ fn five_and_seven_members_stay_in_their_boxes() {
             assert_eq!((left.len(), right.len()), (count, count), "{text}");
             for row in &rows[top + 1..bottom] {
                 let sides = left.iter().chain(&right).map(|index| row.get(*index));
-                let whole = sides.into_iter().all(|side| matches!(side, Some('│' | '╎')));
-                assert!(whole, "{count} {moment} {size:?}\n{text}");
+                let is_intact = sides.into_iter().all(|side| matches!(side, Some('│' | '╎')));
+                assert!(is_intact, "{count} {moment} {size:?}\n{text}");
             }
         }
     }
 }
 
 #[test]
-fn the_names_of_the_views_stay_while_they_fit() {
+fn view_names_are_shown_if_they_fit() {
     let text = screen_text(&mut open_at("node-failure", "52s", (80, 24)));
     assert!(text.contains("1 Harita 2 Nesne") && text.contains("9 Metrik"), "{text}");
 }
 
 #[test]
-fn the_names_of_the_views_fit_in_english_too() {
+fn english_view_names_fit() {
     let mut app = open("node-failure", DisplayOptions { size: (80, 24), ..English::options() });
     for line in ["1", "2"] {
         keys(&mut app, line);

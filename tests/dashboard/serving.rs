@@ -20,8 +20,8 @@ fn serving_app() -> App {
     app
 }
 
-/// A client's command, which must succeed.
-fn client(app: &mut App, line: &str) {
+/// Runs a client command and asserts that it succeeds.
+fn run_client_command(app: &mut App, line: &str) {
     let args = prova_kubectl::split(line).expect("words");
     let mut session = KubectlSession::new(&args).expect("a command");
     let exited = KubectlProgress::Exited(0);
@@ -37,7 +37,7 @@ fn is_rewound(app: &mut App) -> bool {
 #[test]
 fn the_screen_shows_the_server_and_the_writes_of_its_clients() {
     let mut app = serving_app();
-    client(&mut app, "create configmap a");
+    run_client_command(&mut app, "create configmap a");
     let screen = screen_text(&mut app);
     assert!(screen.contains("serving 127.0.0.1:1234"), "{screen}");
     assert!(screen.contains("POST /api/v1/namespaces/default/configmaps"), "{screen}");
@@ -48,9 +48,9 @@ fn the_screen_shows_the_server_and_the_writes_of_its_clients() {
 }
 
 #[test]
-fn only_going_back_or_changing_branch_ends_watches() {
+fn only_rewind_or_branch_switch_ends_watches() {
     let mut app = serving_app();
-    client(&mut app, "create configmap a");
+    run_client_command(&mut app, "create configmap a");
     keys(&mut app, "pgdn");
     assert!(!is_rewound(&mut app));
     keys(&mut app, "pgup");
@@ -63,9 +63,9 @@ fn only_going_back_or_changing_branch_ends_watches() {
 #[test]
 fn write_after_rewind_keeps_the_old_timeline_as_a_branch() {
     let mut app = serving_app();
-    client(&mut app, "create configmap former");
+    run_client_command(&mut app, "create configmap former");
     keys(&mut app, "g 30s enter");
-    client(&mut app, "create configmap latter");
+    run_client_command(&mut app, "create configmap latter");
     let session = app.session("benim.ron").expect("a session");
     assert!(session.contains("latter") && !session.contains("former"), "{session}");
     keys(&mut app, "v down enter");
@@ -73,9 +73,9 @@ fn write_after_rewind_keeps_the_old_timeline_as_a_branch() {
 }
 
 #[test]
-fn a_served_run_goes_on_past_its_end_and_saves_as_the_same_run() {
+fn served_run_continues_past_its_end_and_replays_identically() {
     let mut app = serving_app();
-    client(&mut app, "create configmap a");
+    run_client_command(&mut app, "create configmap a");
     app.set_speed(10);
     app.set_playing(true);
     for _ in 0..60 {
@@ -84,7 +84,7 @@ fn a_served_run_goes_on_past_its_end_and_saves_as_the_same_run() {
     }
     let (_, timeline) = app.timeline().expect("a timeline");
     assert!(app.is_playing() && timeline.run().now() > SimTime::from_secs(60));
-    client(&mut app, "create configmap b");
+    run_client_command(&mut app, "create configmap b");
     app.on_server_stopped();
     keys(&mut app, "end");
     let session = app.session("benim.ron").expect("a session");

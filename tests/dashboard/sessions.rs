@@ -24,9 +24,9 @@ fn digest(plan: Plan) -> Digest {
 fn load_arguments(names: &[&str], overrides: &Overrides) -> (Plan, ScenarioSource) {
     let loaded = load(names, overrides, &common::RepositoryFiles);
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
-    let written = scenario_source(names, overrides, &plan, &common::RepositoryFiles)
+    let source = scenario_source(names, overrides, &plan, &common::RepositoryFiles)
         .expect("a text that plays it");
-    (plan, written)
+    (plan, source)
 }
 
 fn open_app(plan: Plan, ScenarioSource { name, text }: ScenarioSource) -> App {
@@ -45,7 +45,7 @@ fn check_saved(app: &mut App, context: &str) -> String {
 }
 
 #[test]
-fn a_branch_without_a_step_is_saved() {
+fn branch_with_a_removed_step_is_saved() {
     let source = common::RepositoryFiles.read("scenarios/reconcile.ron").expect("a scenario");
     let steps = common::plan("reconcile").steps.len();
     let mut digests = std::collections::BTreeSet::new();
@@ -98,9 +98,9 @@ fn session_saves_manifests_and_command_line_overrides() {
         (&["scenarios/first-pod.ron", SHOP], &Overrides::default()),
     ];
     for (names, overrides) in cases {
-        let (plan, written) = load_arguments(names, overrides);
-        let text = written.text.clone();
-        let mut app = open_app(plan.clone(), written);
+        let (plan, source) = load_arguments(names, overrides);
+        let text = source.text.clone();
+        let mut app = open_app(plan.clone(), source);
         assert_eq!(app.session("benim.ron"), None, "nothing was done: {text}");
         keys(&mut app, "g 15s enter : eylem space crash(target:node(\"n1\"),for:\"20s\") enter");
         check_saved(&mut app, &format!("{names:?} {overrides:?}"));
@@ -123,14 +123,14 @@ fn generated_scenario_must_match_its_plan() {
     let loaded = load(&["stdin.yaml"], &Overrides::default(), &texts).value.expect("a plan");
     let piped =
         scenario_source(&["stdin.yaml"], &Overrides::default(), &loaded, &texts).expect("a text");
-    let again = load(&[&piped.name], &Overrides::default(), &|name: &str| {
+    let reloaded = load(&[&piped.name], &Overrides::default(), &|name: &str| {
         if name == piped.name { Ok(piped.text.clone()) } else { texts.read(name) }
     });
-    assert_eq!(again.value.expect("a plan").objects, loaded.objects);
+    assert_eq!(reloaded.value.expect("a plan").objects, loaded.objects);
 }
 
 #[test]
-fn a_manifest_that_is_applied_by_hand_is_part_of_the_saved_session() {
+fn manually_applied_manifest_is_saved_in_the_session() {
     let mut app = open("node-failure", DisplayOptions::default());
     let action = "apply(\"manifests/shop/frontend.yaml\")";
     keys(&mut app, &format!("g 15s enter : eylem space {action} enter"));
@@ -139,7 +139,7 @@ fn a_manifest_that_is_applied_by_hand_is_part_of_the_saved_session() {
     assert!(check_saved(&mut app, "an apply").contains("frontend.yaml"));
 }
 
-/// As version 0.1.0 saved it, with everything that its menus offered.
+/// The sample was saved by version 0.1.0 and uses every menu action.
 #[test]
 fn a_session_of_an_older_version_is_read() {
     let name = "tests/samples/session-0.1.0.ron";

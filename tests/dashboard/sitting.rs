@@ -94,7 +94,7 @@ fn golden_screens_of_an_exercise() {
     insta::assert_snapshot!("task-done", screen_text(&mut done));
 }
 
-/// The manual shows the exercise as it is drawn; `PROVA_BLESS=1` writes it.
+/// Checks the manual's exercise screenshot; `PROVA_BLESS=1` regenerates it.
 #[test]
 fn manual_samples_include_an_exercise() {
     let page = "book/manual/exercises.md";
@@ -118,7 +118,7 @@ fn learner_can_jump_to_and_explain_a_violation() {
     keys(&mut app, "g");
     settle(&mut app);
     let text = plain_text(&mut app);
-    // The further run cuts n3 off at 180 s; a toleration that is too short ends before it is back.
+    // The additional run isolates n3 at 180 s; a short toleration expires before it reconnects.
     let at = seconds(&text);
     assert!((180..260).contains(&at), "{at}: {text}");
     assert!(text.contains("dalgalanma"), "{text}");
@@ -129,15 +129,15 @@ fn learner_can_jump_to_and_explain_a_violation() {
     assert!(error.contains("Neden?"), "{error}");
 }
 
-/// The virtual second of the top line.
+/// Parses the virtual time in seconds from the top line.
 fn seconds(text: &str) -> u64 {
     let word = text.split_whitespace().find(|word| word.contains(",000") || word.contains(','));
-    let whole = word.and_then(|word| word.split(',').next()).unwrap_or_default();
-    whole.parse().unwrap_or_default()
+    let integer = word.and_then(|word| word.split(',').next()).unwrap_or_default();
+    integer.parse().unwrap_or_default()
 }
 
 #[test]
-fn a_prediction_opens_the_run_and_is_written_into_the_learners_own_file() {
+fn prediction_unlocks_the_run_and_is_saved_to_the_learner_file() {
     let id = "14-a-dugum-zaman-cizgisi";
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     assert_eq!(app.digest(), None, "nothing is played before the bets are placed");
@@ -182,7 +182,7 @@ fn a_prediction_opens_the_run_and_is_written_into_the_learners_own_file() {
         (record.prediction["tahliye"].as_str(), record.first["hazir"].as_str()),
         ("350", "12")
     );
-    // Enter answers again; the first guess is kept, and shown beside the truth.
+    // Enter allows another answer; the first guess is kept and shown next to the correct one.
     keys(&mut app, "enter");
     app.paste("352");
     keys(&mut app, "enter");
@@ -199,11 +199,11 @@ fn map_actions_can_be_saved_to_the_exercise_file() {
     let id = "03-b-suc-ortagi-yok";
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "tab g 4900ms enter : eylem space crash(kubelet(\"n1\")) enter enter");
-    let written = app
+    let saved = app
         .effects()
         .into_iter()
         .find_map(|effect| if let Effect::Write { text, .. } = effect { Some(text) } else { None });
-    let text = written.expect("a text to write");
+    let text = saved.expect("a text to write");
     assert!(text.contains("4900ms") && text.contains("crash(kubelet(\"n1\"))"), "{text}");
     save(&mut app, id, &text, 20);
     assert_eq!(app.progress().state(id), ExerciseState::Done, "{text}");
@@ -214,7 +214,7 @@ fn map_actions_can_be_saved_to_the_exercise_file() {
 }
 
 #[test]
-fn an_order_is_answered_by_numbers() {
+fn ordering_question_accepts_numbers() {
     for typed in ["3,5,2,1,4", "3 5 2 1 4", "35214"] {
         let mut app = open_exercise("03-a-sirala", "start.ron", DisplayOptions::default());
         keys(&mut app, "enter");
@@ -263,7 +263,7 @@ fn user_action_does_not_change_the_graded_run() {
 }
 
 #[test]
-fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
+fn save_closes_stale_lists_but_keeps_typed_input() {
     let id = "14-a-dugum-zaman-cizgisi";
     let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
@@ -271,10 +271,10 @@ fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
     app.paste("48");
     save(&mut app, id, &start.replace("hazir: None", "hazir: 9"), 0);
     keys(&mut app, "enter");
-    let written = app.effects().into_iter().any(|effect| {
+    let saved = app.effects().into_iter().any(|effect| {
         matches!(effect, Effect::Answer { name, value, .. } if name == "fark_edilme" && value == "48")
     });
-    assert!(written, "the answer goes into the file as it is then");
+    assert!(saved, "the answer goes into the file as it is then");
     let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut app, "tab v");
     let text = embedded_assets::text(&embedded_assets::path_of("14-b-alarmi-kisalt", "start.ron"))
@@ -284,7 +284,7 @@ fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
 }
 
 #[test]
-fn a_save_keeps_the_readers_own_bookmarks() {
+fn save_keeps_user_bookmarks() {
     let id = "14-b-alarmi-kisalt";
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "tab g 1 0 0 s enter b");
@@ -298,7 +298,7 @@ fn a_save_keeps_the_readers_own_bookmarks() {
 }
 
 #[test]
-fn a_solution_is_done_after_all_seeds_and_then_shown() {
+fn solution_is_shown_after_all_seeds_pass() {
     let id = "14-b-alarmi-kisalt";
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "s");
@@ -392,7 +392,7 @@ fn every_exercise_opens_at_every_size_with_every_file() {
     for id in embedded_assets::exercise_ids() {
         let loaded = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         if loaded.program.is_some() {
-            // A program is written, compiled and played on the command line.
+            // Programming exercises work only on the command line.
             let refused = App::new(DisplayOptions::default(), LearnerProgress::default()).sit(id);
             assert!(refused.is_err_and(|error| error.contains(&format!("prova learn {id}"))));
             continue;
@@ -429,7 +429,7 @@ fn explanations_scroll_into_view_after_correct_answers() {
 }
 
 #[test]
-fn before_the_first_attempt_a_repair_opens_at_the_top_of_its_task() {
+fn unattempted_repair_exercise_opens_scrolled_to_the_top() {
     let id = "14-b-alarmi-kisalt";
     let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
     let submission = load_embedded(&exercise, "start").value.expect("its start");
@@ -444,7 +444,7 @@ fn before_the_first_attempt_a_repair_opens_at_the_top_of_its_task() {
 }
 
 #[test]
-fn a_failed_check_of_several_parts_names_the_object_of_the_part_that_failed() {
+fn compound_check_reports_the_failing_object() {
     let exercise =
         exercise("10-x-kesilmeyen-faturalar").and_then(|loaded| loaded.value).expect("it");
     let submission = load_embedded(&exercise, "start").value.expect("its start");

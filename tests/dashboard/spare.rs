@@ -99,7 +99,7 @@ fn repeated_rows_are_collapsed_until_filtered() {
 }
 
 #[test]
-fn the_list_of_machines_folds_the_pods_of_the_system_until_enter_unfolds_them() {
+fn machine_list_collapses_system_pods_until_enter() {
     let mut app =
         open("node-failure", DisplayOptions { size: (80, 40), ..DisplayOptions::default() });
     keys(&mut app, "g 30s enter t");

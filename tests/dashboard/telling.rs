@@ -53,7 +53,7 @@ fn why_targets_the_map_while_a_lesson_has_focus() {
 }
 
 #[test]
-fn a_heading_does_not_answer_the_question_above_it() {
+fn heading_does_not_reveal_the_answer() {
     let mut app =
         open("rolling-update", DisplayOptions { size: (160, 45), ..DisplayOptions::default() });
     assert!(!screen_text(&mut app).contains("Sağlam sürüm, bozuk sürüm"));
@@ -66,7 +66,7 @@ fn a_heading_does_not_answer_the_question_above_it() {
 }
 
 #[test]
-fn a_machine_outlives_its_node() {
+fn machine_is_still_shown_after_its_node_is_deleted() {
     let mut app =
         open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     keys(&mut app, "g 30s enter : eylem space delete(\"node/n1\") enter g 40s enter 1");

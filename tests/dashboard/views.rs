@@ -19,7 +19,7 @@ fn run_at(name: &str, secs: u64) -> Run {
 
 #[derive(Default)]
 struct PageSelection {
-    inside: Option<Target>,
+    opened: Option<Target>,
     filter: TextFilter,
     lang: Lang,
 }
@@ -38,7 +38,7 @@ fn with_context<R>(
         ascii: false,
         tier: SizeTier::Normal,
         chosen: None,
-        inside: choice.inside.as_ref(),
+        inside: choice.opened.as_ref(),
         raw: false,
         filter: &choice.filter,
         asks: false,
@@ -47,7 +47,7 @@ fn with_context<R>(
 
 fn page(run: &Run, id: &str, choice: &PageSelection) -> Page {
     let view = VIEWS.iter().find(|view| view.id == id).expect("a view of that name");
-    // Pictures have tests of their own; here the same is read as a list.
+    // Pictures are tested separately, so use the list form.
     let list = view.list.map(|list| Target::Named(list.to_owned()));
     with_context(run, choice, |cx| {
         view.page(&ViewContext { inside: cx.inside.or(list.as_ref()), ..*cx })
@@ -137,8 +137,8 @@ fn english() -> PageSelection {
     PageSelection { lang: Lang::En, ..PageSelection::default() }
 }
 
-fn inside(target: Target) -> PageSelection {
-    PageSelection { inside: Some(target), ..PageSelection::default() }
+fn detail_of(target: Target) -> PageSelection {
+    PageSelection { opened: Some(target), ..PageSelection::default() }
 }
 
 fn is_pod(cell: &&Cell) -> bool {
@@ -186,15 +186,15 @@ fn objects_are_listed_as_kubectl_does_and_open_in_detail() {
         &["Tür | Sayı | Durumlar", "Pod | ", "Node | 4 | ● 3 Ready  ? 1 Unknown"],
     );
     let named = |kind: &str| Target::Named(format!("kind/{kind}"));
-    let nodes = page(&run, "objects", &inside(named("Node")));
+    let nodes = page(&run, "objects", &detail_of(named("Node")));
     assert_contains(&nodes, &["Ad | Durum | Roller", "n2 | ? Unknown", "n1 | ● Ready"]);
-    let deployments = page(&run, "objects", &inside(named("Deployment")));
+    let deployments = page(&run, "objects", &detail_of(named("Deployment")));
     assert_contains(
         &deployments,
         &["Ad | Hazır | Güncel | Kullanılabilir", "frontend | 2/3 | 3 | 2"],
     );
     for kind in Kind::ALL {
-        let list = page(&run, "objects", &inside(named(kind.name())));
+        let list = page(&run, "objects", &detail_of(named(kind.name())));
         for block in &list.blocks {
             let Block::Table(table) = block else { continue };
             for row in &table.rows {
@@ -203,15 +203,15 @@ fn objects_are_listed_as_kubectl_does_and_open_in_detail() {
         }
     }
     let key = ObjectKey::new("", "n2");
-    let node = page(&run, "objects", &inside(Target::Object(Kind::Node, key.clone())));
+    let node = page(&run, "objects", &detail_of(Target::Object(Kind::Node, key.clone())));
     assert_contains(
         &node,
         &["Koşullar", "Ready | Unknown", "NodeStatusUnknown", "NodeNotReady", "YAML"],
     );
     assert_contains(&node, &["kind: Node", "frontend-"]);
-    let gone = Target::Object(Kind::Pod, ObjectKey::new("default", "nobody"));
-    assert_contains(&page(&run, "objects", &inside(gone)), &["artık (ya da henüz) yok"]);
-    let choice = PageSelection { inside: Some(Target::Object(Kind::Node, key)), ..english() };
+    let missing = Target::Object(Kind::Pod, ObjectKey::new("default", "nobody"));
+    assert_contains(&page(&run, "objects", &detail_of(missing)), &["artık (ya da henüz) yok"]);
+    let choice = PageSelection { opened: Some(Target::Object(Kind::Node, key)), ..english() };
     assert_contains(
         &page(&run, "objects", &choice),
         &["Conditions", "Events about this object", "YAML"],
@@ -219,7 +219,7 @@ fn objects_are_listed_as_kubectl_does_and_open_in_detail() {
 }
 
 #[test]
-fn the_log_ends_with_the_newest_and_obeys_the_filter() {
+fn log_is_chronological_and_filterable() {
     let run = run_at("node-failure", 115);
     let log = page(&run, "events", &PageSelection::default());
     let Some(Block::Table(table)) = log.blocks.first() else { panic!("a table") };
@@ -232,7 +232,7 @@ fn the_log_ends_with_the_newest_and_obeys_the_filter() {
     let Some(Block::Table(few)) = few.blocks.first() else { panic!("a table") };
     assert!(few.rows.len() < table.rows.len() && !few.rows.is_empty());
     let Some(fact) = few.rows[0].target.clone() else { panic!("a fact") };
-    let entry = page(&run, "events", &inside(fact));
+    let entry = page(&run, "events", &detail_of(fact));
     assert_contains(&entry, &["Neden oldu?", "Neye yol açtı?", "node/n2"]);
     let filter = TextFilter { text: "nothingofthatkind".to_owned() };
     let none = page(&run, "events", &PageSelection { filter, ..english() });
@@ -247,12 +247,12 @@ fn network_view_shows_endpoints_rules_and_lost_requests() {
 
     let run = run_at("node-failure", 115);
     let service = Target::Object(Kind::Service, ObjectKey::new("default", "frontend"));
-    let net = page(&run, "net", &inside(service.clone()));
+    let net = page(&run, "net", &detail_of(service.clone()));
     let text = page_text(&net);
     let lost = text.lines().find(|line| line.starts_with("frontend-") && line.contains("| n2 |"));
     assert!(lost.is_some_and(|line| line.contains("✖ not ready")), "{text}");
     assert_contains(&net, &["2/3", "n1 | ● güncel | 2", "n2 | ✖ makine kapalı"]);
-    let net = page(&run, "net", &PageSelection { inside: Some(service), ..english() });
+    let net = page(&run, "net", &PageSelection { opened: Some(service), ..english() });
     assert_contains(
         &net,
         &["Endpoints of frontend", "n1 | ● up to date | 2", "n2 | ✖ machine is off"],
@@ -260,7 +260,7 @@ fn network_view_shows_endpoints_rules_and_lost_requests() {
     assert_contains(&page(&run, "net", &english()), &["customers", "orders"]);
     assert_contains(&net, &["frontend.default.svc.cluster.local", "30 IN A 10."]);
     let client = Some(Target::Named("müşteriler".to_owned()));
-    let route = page(&run, "net", &PageSelection { inside: client, ..english() });
+    let route = page(&run, "net", &PageSelection { opened: client, ..english() });
     assert_contains(
         &route,
         &["The last request that was lost", "at random", "Which pod answered?"],
@@ -301,22 +301,22 @@ fn replacement_pod_is_traced_back_to_the_fault() {
 fn lost_request_and_scheduling_decision_show_their_causes() {
     let run = run_at("node-failure", 424);
     let seen = run.seen().expect("the run is observed");
-    let last = |kind: &str, about: &str| {
+    let last = |kind: &str, subject: &str| {
         let fields =
             |fact: &prova::observe::Fact| prova::observe::describe_fact(fact, &seen.directory);
         let matches = |entry: &prova::observe::FactFields| {
             let text = format!("{:?}", entry.object);
-            entry.what == kind && text.contains(about)
+            entry.what == kind && text.contains(subject)
         };
         let facts = seen.facts.iter().filter(|(_, fact)| fields(fact).iter().any(matches));
         Target::Fact(facts.last().map(|(id, _)| id).expect("such a fact"))
     };
-    let why = |target: &Target| {
+    let causes = |target: &Target| {
         page_text(&with_context(&run, &PageSelection::default(), |cx| causes_page(cx, target)))
     };
-    let lost = why(&last("request.lost", "frontend"));
+    let lost = causes(&last("request.lost", "frontend"));
     assert!(lost.contains("arıza: n2"), "{lost}");
-    let decided = why(&last("scheduler.decision", "frontend"));
+    let decided = causes(&last("scheduler.decision", "frontend"));
     let cause = decided.lines().find(|line| line.starts_with("  ") && !line.starts_with("   "));
     assert!(cause.is_some_and(|cause| cause.contains("pod/frontend")), "{decided}");
 }

@@ -1,4 +1,4 @@
-//! Golden dialogues: a text file of commands, each with the answer it must get.
+//! Golden transcript tests: text files of commands and their expected output.
 //!
 //! ```text
 //! # A comment.

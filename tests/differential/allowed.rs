@@ -1,4 +1,4 @@
-//! The allowed differences of `allowed.toml`, whose head describes the format.
+//! Parses and applies `allowed.toml`, whose header describes the format.
 
 use regex_lite::Regex;
 

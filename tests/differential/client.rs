@@ -78,8 +78,8 @@ impl HttpsClient {
         Ok(Response { code: response.status().as_u16(), warnings, body })
     }
 
-    /// The lines of a watch. It starts from the server's cache as it is: with an old etcd, waiting
-    /// for a fresh one times out.
+    /// Streams the lines of a watch. It starts from the server's current cache, because waiting for a fresh
+    /// one times out with an old etcd.
     pub(crate) fn watch(&self, path: &str) -> Result<impl Iterator<Item = String> + use<>> {
         let response =
             self.open(&HttpRequest::get(format!("{path}?watch=1&resourceVersion=0")), None)?;

@@ -14,12 +14,12 @@ use crate::record::{self, CaseRecord};
 use crate::situation::{HttpRequest, TestCase};
 use crate::{Result, package_path, read, text};
 
-/// The version of the control plane that the records and `cluster.ron` stand for.
+/// The Kubernetes version of the records and `cluster.ron`.
 const VERSION: &str = "v1.34.";
 /// The number of situations that share a real control plane. Settling is slow, so batches are large; in
 /// larger ones the controllers would drop Events from their full queues.
 const REAL_BATCH: usize = 200;
-/// How many situations share a `prova serve`, whose nodes have room for 110 pods each.
+/// The number of test cases per `prova serve`, whose nodes fit 110 pods each.
 const PROVA_BATCH: usize = 30;
 
 /// Some generators, each with all its seeds or a range of them.
@@ -49,16 +49,16 @@ impl GeneratorSelection {
         })
     }
 
-    /// By seed, so that every batch mixes light and heavy generators.
-    fn situations(&self) -> Result<Vec<TestCase>> {
-        let mut situations = BTreeMap::new();
+    /// Sorted by seed, so that every batch mixes light and heavy generators.
+    fn test_cases(&self) -> Result<Vec<TestCase>> {
+        let mut test_cases = BTreeMap::new();
         for (generator, seeds) in &self.0 {
             let seeds =
                 seeds.clone().ok_or(format!("name the seeds, as in {}:1..5", generator.name))?;
-            situations
+            test_cases
                 .extend(seeds.map(|seed| ((seed, generator.name), generator.situation(seed))));
         }
-        Ok(situations.into_values().collect())
+        Ok(test_cases.into_values().collect())
     }
 }
 
@@ -70,11 +70,11 @@ fn parse_seeds(seeds: &str) -> Result<RangeInclusive<u32>> {
     }
 }
 
-/// The steps of the selected situations.
+/// Lists the steps of the selected test cases.
 pub fn list(selection: &GeneratorSelection) -> Result<String> {
     let listing =
         |situation: &TestCase| format!("= {}\n{}", situation.name, situation.format_steps());
-    Ok(selection.situations()?.iter().map(listing).collect())
+    Ok(selection.test_cases()?.iter().map(listing).collect())
 }
 
 /// Runs the selected situations on an empty real control plane and returns their records.
@@ -83,7 +83,7 @@ pub fn record(
     selection: &GeneratorSelection,
     is_patient: bool,
 ) -> Result<String> {
-    let situations = selection.situations()?;
+    let test_cases = selection.test_cases()?;
     let mut server = RealControlPlane::connect(kubeconfig, is_patient)?;
     let version = server.send(&HttpRequest::get("/version".to_owned()))?.body;
     if !text(&version["gitVersion"]).starts_with(VERSION) {
@@ -93,14 +93,14 @@ pub fn record(
         ));
     }
     let mut records = Vec::new();
-    for batch in situations.chunks(REAL_BATCH) {
-        records.extend(driver::run_situations(&mut server, batch)?);
-        eprintln!("{}: {} of {}", kubeconfig.display(), records.len(), situations.len());
+    for batch in test_cases.chunks(REAL_BATCH) {
+        records.extend(driver::run_cases(&mut server, batch)?);
+        eprintln!("{}: {} of {}", kubeconfig.display(), records.len(), test_cases.len());
     }
     Ok(records.iter().map(CaseRecord::to_text).collect())
 }
 
-/// Stores the records on which two files agree, removes the others, and says which those are.
+/// Stores the records that match in both files, and removes and reports the others.
 pub fn keep(first: &Path, second: &Path) -> Result<String> {
     let (first, second) = (read_records(first)?, read_records(second)?);
     let (stable, mut report) = stable_records(&first, &second);
@@ -129,16 +129,16 @@ pub(crate) fn stable_records<'r>(
     second: &[CaseRecord],
 ) -> (Vec<&'r CaseRecord>, String) {
     let (mut stable, mut report) = (Vec::new(), String::new());
-    for one in first {
-        match second.iter().find(|two| two.name == one.name) {
-            None => report += &format!("{}\n  was recorded only once\n", one.name),
-            Some(two) if one != two => {
-                report += &describe(one, &differences(one, two), ["first", "second"])
+    for record in first {
+        match second.iter().find(|two| two.name == record.name) {
+            None => report += &format!("{}\n  was recorded only once\n", record.name),
+            Some(two) if record != two => {
+                report += &describe(record, &differences(record, two), ["first", "second"])
             }
-            Some(_) if one.steps.iter().any(|moment| moment.response == TIMED_OUT) => {
-                report += &format!("{}\n  waits for something that does not happen\n", one.name);
+            Some(_) if record.steps.iter().any(|moment| moment.response == TIMED_OUT) => {
+                report += &format!("{}\n  waits for something that does not happen\n", record.name);
             }
-            Some(_) => stable.push(one),
+            Some(_) => stable.push(record),
         }
     }
     (stable, report)
@@ -146,20 +146,20 @@ pub(crate) fn stable_records<'r>(
 
 /// Runs the stored or selected situations against `prova` and compares the results.
 ///
-/// Both results are a report. An allowed difference that does not occur is an error only without a selection.
+/// `Ok` and `Err` both contain a report. An unused allowed difference is an error only in a full run.
 pub fn check(prova: &Path, only: Option<&GeneratorSelection>) -> Result<String> {
-    let (mut real, mut situations) = (Vec::new(), Vec::new());
+    let (mut real, mut test_cases) = (Vec::new(), Vec::new());
     for record in stored_records()? {
         let (name, seed) = record.generator_and_seed()?;
         if only.is_none_or(|only| only.contains(name, seed)) {
-            situations.push(situation_of(&record)?);
+            test_cases.push(test_case_for(&record)?);
             real.push(record);
         }
     }
     let allowed = allowed()?;
     let mut simulated = Vec::new();
-    for batch in situations.chunks(PROVA_BATCH) {
-        simulated.extend(driver::run_situations(&mut ProvaServer::start(prova)?, batch)?);
+    for batch in test_cases.chunks(PROVA_BATCH) {
+        simulated.extend(driver::run_cases(&mut ProvaServer::start(prova)?, batch)?);
     }
     let repeat = format!("cargo run -p prova-differential -- --prova {} --only", prova.display());
     compare_records(&real, &simulated, allowed, only.is_none(), &repeat)
@@ -197,7 +197,7 @@ pub(crate) fn compare_records(
 }
 
 /// Regenerates a record's situation. Fails if its generator has changed.
-pub(crate) fn situation_of(record: &CaseRecord) -> Result<TestCase> {
+pub(crate) fn test_case_for(record: &CaseRecord) -> Result<TestCase> {
     let (name, seed) = record.generator_and_seed()?;
     let situation = generators::find(name)?.situation(seed);
     if situation.digest() != record.digest {

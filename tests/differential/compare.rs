@@ -1,4 +1,4 @@
-//! The differences between two records of one situation.
+//! Compares two records of one test case.
 
 use std::collections::BTreeSet;
 
@@ -8,19 +8,19 @@ use crate::record::CaseRecord;
 
 /// The placeholder for a field or object that is missing on one side.
 const ABSENT: &str = "(absent)";
-/// The most differences that are printed for one situation.
-const SHOWN_MAX: usize = 6;
+/// The maximum number of differences printed per test case.
+const MAX_PRINTED: usize = 6;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct RecordDifference {
-    /// Counted from 1.
+    /// The 1-based step number.
     pub(crate) step: usize,
     /// `Deployment/web.status.replicas`, or `response:POST Pod/a`.
     pub(crate) path: String,
     pub(crate) values: [String; 2],
 }
 
-/// A difference that lasts is listed once, at the step where it begins.
+/// A persistent difference is listed only at the first step where it appears.
 pub(crate) fn differences(first: &CaseRecord, second: &CaseRecord) -> Vec<RecordDifference> {
     let mut found = Vec::new();
     let counts = [first, second].map(|record| record.steps.len().to_string());
@@ -102,7 +102,7 @@ pub(crate) fn describe(
     sides: [&str; 2],
 ) -> String {
     let mut text = format!("{}\n", record.name);
-    for RecordDifference { step, path, values } in differences.iter().take(SHOWN_MAX) {
+    for RecordDifference { step, path, values } in differences.iter().take(MAX_PRINTED) {
         let request = record.steps.iter().take(*step).rfind(|moment| moment.label != "rest");
         let request = request.map_or("", |moment| &moment.label);
         text += &format!("  step {step}, after {request}: {path}\n");
@@ -110,8 +110,8 @@ pub(crate) fn describe(
             text += &format!("    {side:<7} {value}\n");
         }
     }
-    if differences.len() > SHOWN_MAX {
-        text += &format!("  and {} more\n", differences.len() - SHOWN_MAX);
+    if differences.len() > MAX_PRINTED {
+        text += &format!("  and {} more\n", differences.len() - MAX_PRINTED);
     }
     text
 }

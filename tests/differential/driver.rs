@@ -1,4 +1,4 @@
-//! Runs situations concurrently in rounds: each sends its requests, the server settles, and each observes its
+//! Runs test cases concurrently in rounds: each sends its requests, the server settles, and each observes its
 //! namespace.
 
 use std::time::Duration;
@@ -15,7 +15,7 @@ use crate::{Result, elements, text};
 /// The server under test: a real control plane or Prova.
 pub(crate) trait ControlPlane {
     fn send(&mut self, request: &HttpRequest) -> Result<Response>;
-    /// Waits until nothing more happens, and returns the time that has passed in the cluster.
+    /// Waits until the cluster is idle, and returns the elapsed cluster time.
     fn settle(&mut self) -> Result<Duration>;
 }
 
@@ -25,12 +25,11 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(240);
 /// The response of a settle step whose conditions never held.
 pub(crate) const TIMED_OUT: &str = "timed out";
 
-pub(crate) fn run_situations(
+pub(crate) fn run_cases(
     server: &mut dyn ControlPlane,
     situations: &[TestCase],
 ) -> Result<Vec<CaseRecord>> {
-    let mut runners: Vec<SituationRunner<'_>> =
-        situations.iter().map(SituationRunner::new).collect();
+    let mut runners: Vec<CaseRunner<'_>> = situations.iter().map(CaseRunner::new).collect();
     while runners.iter().any(|runner| runner.next_step().is_some()) {
         let elapsed = server.settle()?;
         for runner in &mut runners {
@@ -43,7 +42,7 @@ pub(crate) fn run_situations(
     Ok(runners.into_iter().map(|runner| runner.record).collect())
 }
 
-struct SituationRunner<'s> {
+struct CaseRunner<'s> {
     situation: &'s TestCase,
     normalizer: Normalizer,
     /// Invariant: has one entry for each completed step.
@@ -53,7 +52,7 @@ struct SituationRunner<'s> {
     has_held: bool,
 }
 
-impl<'s> SituationRunner<'s> {
+impl<'s> CaseRunner<'s> {
     fn new(situation: &'s TestCase) -> Self {
         let record = CaseRecord {
             name: situation.name.clone(),
@@ -61,7 +60,7 @@ impl<'s> SituationRunner<'s> {
             steps: Vec::new(),
         };
         let normalizer = Normalizer::new(&situation.namespace, situation.detail);
-        SituationRunner { situation, normalizer, record, waited: Duration::ZERO, has_held: false }
+        CaseRunner { situation, normalizer, record, waited: Duration::ZERO, has_held: false }
     }
 
     fn error_context(&self, error: &str) -> String {
@@ -120,7 +119,7 @@ impl<'s> SituationRunner<'s> {
     ) -> String {
         let is_object =
             response.body["metadata"]["name"].is_string() && response.body["kind"] != "Namespace";
-        // What a deletion returns depends on how far the controllers have got with the object.
+        // The response to a deletion depends on the controllers' progress.
         if is_object && self.situation.detail != Detail::Behavior && request.method != "DELETE" {
             let key = format!("returned:{}", self.normalizer.key(&response.body));
             state.insert(key, self.normalizer.response_object(&response.body));
@@ -183,7 +182,7 @@ impl<'s> SituationRunner<'s> {
         }
     }
 
-    /// The situation's objects of a kind; none if the kind is not served.
+    /// Lists the test case's objects of a kind. Empty if the kind is not served.
     fn list(
         &self,
         server: &mut dyn ControlPlane,

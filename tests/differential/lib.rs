@@ -4,11 +4,11 @@
 //! | file | contents |
 //! |---|---|
 //! | `situation` `kinds` `generators` | test steps; the kinds that they use; seeded generators |
-//! | `driver` | runs test cases side by side against a `Server` |
+//! | `driver` | runs test cases concurrently against a `ControlPlane` |
 //! | `client` `real` `prova` | HTTPS from a kubeconfig; the two servers |
-//! | `normalize` `names` | what is recorded of an object; generated names and values in text |
+//! | `normalize` `names` | normalization of objects and generated values |
 //! | `record` | records and their text form |
-//! | `compare` `allowed` | differences between two records; those that are allowed |
+//! | `compare` `allowed` | record comparison and allowed differences |
 //! | `commands` | recording, storing and checking |
 
 mod allowed;

@@ -24,7 +24,7 @@ const POD_FIELDS: [&str; 7] = [
     "nodeSelector",
 ];
 
-/// Events about a lost race between two writers or with a cache, after which the controller tries again.
+/// Event messages caused by write conflicts or stale caches, after which the controller retries.
 const RACES: [&str; 5] = [
     "the object has been modified",
     "StorageError: invalid object",

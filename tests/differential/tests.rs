@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::allowed::AllowedDifferences;
 use crate::client::{HttpsClient, Response};
 use crate::commands::{
-    self, GeneratorSelection, compare_records, situation_of, stable_records, stored_records,
+    self, GeneratorSelection, compare_records, stable_records, stored_records, test_case_for,
 };
 use crate::driver::{self, ControlPlane, TIMED_OUT};
 use crate::generators::GENERATORS;
@@ -69,7 +69,7 @@ fn changed_field_is_reported_with_its_path_and_a_repro_command() {
 }
 
 #[test]
-fn every_other_change_of_a_record_fails() {
+fn any_other_record_change_fails_the_comparison() {
     for (from, to, path) in [
         (
             "events:Job/work {\"SuccessfulCreate\":\"Created pod: work-xxxxx\"}\n",
@@ -136,7 +136,7 @@ fn stored_records_are_current_and_cover_all_generators() {
     let all = stored_records().unwrap();
     let mut listings = BTreeSet::new();
     for record in &all {
-        let situation = situation_of(record).unwrap();
+        let situation = test_case_for(record).unwrap();
         assert_eq!(situation.steps.len(), record.steps.len(), "{}", record.name);
         listings.insert(situation.format_steps());
     }
@@ -146,7 +146,7 @@ fn stored_records_are_current_and_cover_all_generators() {
             all.iter().filter(|record| record.generator_and_seed().unwrap().0 == generator.name);
         assert!(matching.count() >= 15, "{}", generator.name);
     }
-    assert!(situation_of(&records(REAL)[0]).unwrap_err().contains("record-differential jobs 1"));
+    assert!(test_case_for(&records(REAL)[0]).unwrap_err().contains("record-differential jobs 1"));
 }
 
 #[test]
@@ -218,7 +218,7 @@ fn wait_until_succeeds_or_times_out() {
     situation.wait_until(kinds::POD, "web", "/metadata/name", json!("web"));
     for (settles_left, response) in [(6, ""), (1000, TIMED_OUT)] {
         let records =
-            driver::run_situations(&mut SlowServer { settles_left }, &[situation.clone()]).unwrap();
+            driver::run_cases(&mut SlowServer { settles_left }, &[situation.clone()]).unwrap();
         assert_eq!(records[0].steps[3].response, response);
     }
 }

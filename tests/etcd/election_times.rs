@@ -64,7 +64,7 @@ fn with_etcds_timer_a_candidate_with_a_short_log_delays_the_others() {
 }
 
 #[test]
-fn a_trial_leaves_four_different_logs_and_one_of_the_two_longest_wins() {
+fn election_with_four_different_logs_is_won_by_one_of_the_two_longest() {
     for seed in 1..=10 {
         let options = RunOptions { seed: Some(seed), observe: true };
         let mut run = Run::new(plan(LAN, &[]), options).expect("a checked plan is built");

@@ -1,4 +1,4 @@
-//! Raft, the etcd store and whole etcd clusters.
+//! Tests of Raft, the etcd store and etcd clusters.
 
 mod checked_properties;
 #[path = "../dialogue/mod.rs"]

@@ -104,12 +104,13 @@ fn read_incrementally(file: &SourceFile) -> Option<Vec<SyntaxNode>> {
 fn compare_readers(text: &str) -> bool {
     let (file, mut diagnostics) = (SourceFile::new("a.yaml", text), Diagnostics::new());
     let Some(mut pieces) = read_incrementally(&file) else { return false };
-    let whole = yaml::read(&file, (FileId::default(), file.whole()), &mut diagnostics);
-    let mut whole: Vec<SyntaxNode> = whole.into_iter().map(|document| document.root).collect();
-    whole.retain(|root| root.value != Value::Null);
-    pieces.iter_mut().chain(&mut whole).for_each(clear_ids);
+    let expected = yaml::read(&file, (FileId::default(), file.whole()), &mut diagnostics);
+    let mut expected: Vec<SyntaxNode> =
+        expected.into_iter().map(|document| document.root).collect();
+    expected.retain(|root| root.value != Value::Null);
+    pieces.iter_mut().chain(&mut expected).for_each(clear_ids);
     assert_eq!(diagnostics.iter().count(), 0, "{text:?}");
-    assert_eq!(pieces, whole, "{text:?}");
+    assert_eq!(pieces, expected, "{text:?}");
     true
 }
 
@@ -169,10 +170,10 @@ fn load_dump(text: &str) -> (String, String) {
 fn both_readers_load_the_same_cluster_from_a_dump() {
     let dump = include_str!("../../scenarios/dumps/shop.yaml");
     let anchored = "unused: &a b\n";
-    let whole = format!("{dump}{anchored}");
-    assert!(compare_readers(dump) && !compare_readers(&whole));
+    let with_anchor = format!("{dump}{anchored}");
+    assert!(compare_readers(dump) && !compare_readers(&with_anchor));
     let (cluster, text) = load_dump(dump);
-    assert!(load_dump(&whole) == (cluster, text + anchored));
+    assert!(load_dump(&with_anchor) == (cluster, text + anchored));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Invalid and mutated input files.
+//! Tests with invalid and mutated input files.
 
 mod dump_reader;
 mod fuzz;

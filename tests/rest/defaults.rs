@@ -75,8 +75,8 @@ fn adding_or_omitting_a_default_does_not_start_a_rollout() {
             session.send_as("PATCH", &apply, (APPLY, &web_deployment(!explicit_defaults))),
             session.send("PUT", WEB, &replacement),
         ];
-        for (code, written) in writes {
-            assert_eq!((code, &written["metadata"]["generation"]), (200, &json!(1)), "{written}");
+        for (code, updated) in writes {
+            assert_eq!((code, &updated["metadata"]["generation"]), (200, &json!(1)), "{updated}");
         }
         assert_eq!(count_replica_sets(&mut session), 1);
         session.assert_replays();
@@ -91,8 +91,8 @@ fn a_pod_can_be_written_back_with_a_new_label() {
     assert_eq!(pod["spec"]["serviceAccount"], "default");
     pod["metadata"]["labels"]["tier"] = "front".into();
     let target = format!("{pods}/{}", pod["metadata"]["name"].as_str().expect("a name"));
-    let (code, written) = session.send("PUT", &target, &pod);
-    assert_eq!((code, &written["spec"]), (200, &pod["spec"]), "{written}");
+    let (code, updated) = session.send("PUT", &target, &pod);
+    assert_eq!((code, &updated["spec"]), (200, &pod["spec"]), "{updated}");
 }
 
 #[test]

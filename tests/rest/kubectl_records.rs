@@ -39,10 +39,10 @@ fn run_kubectl(mut timeline: Timeline, line: &str) -> (i32, String, String) {
                 let bytes = std::fs::read(fixture_path(&name)).map_err(|_| missing);
                 command.provide(bytes.map(|bytes| vec![(name, bytes)]));
             }
-            KubectlProgress::Waits if !timeline.run().is_over() => {
+            KubectlProgress::Waiting if !timeline.run().is_over() => {
                 timeline.seek(timeline.run().now() + Span::millis(250));
             }
-            other @ (KubectlProgress::Waits | KubectlProgress::NeedsEdit(_)) => {
+            other @ (KubectlProgress::Waiting | KubectlProgress::NeedsEdit(_)) => {
                 panic!("{line}: {other:?}")
             }
         }

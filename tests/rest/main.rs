@@ -1,4 +1,4 @@
-//! The REST layer, against whole simulated clusters.
+//! Tests of the REST API against simulated clusters.
 
 mod defaults;
 #[path = "../dialogue/mod.rs"]

@@ -306,7 +306,7 @@ fn config_map_update_changes_mounted_files_but_not_env_vars() {
 }
 
 #[test]
-fn a_container_reads_what_another_wrote_into_a_shared_volume() {
+fn containers_share_files_through_a_volume() {
     let mut session = RestSession::new(EMPTY);
     let mut init =
         script_container("init", "echo one > /work/a; echo two >> /work/a; uptime > /work/b");

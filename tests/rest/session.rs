@@ -57,7 +57,7 @@ impl RestSession {
         RestSession { timeline, clients, scenario, unread: Vec::new(), last_id: 0 }
     }
 
-    /// The first output for a request; none when it hangs.
+    /// Returns the first output of a request, or `None` if it hangs.
     pub(crate) fn output(&mut self, request: Request) -> Option<ClientOutput> {
         self.last_id += 1;
         self.clients.accept(self.last_id, request);
@@ -113,8 +113,8 @@ impl RestSession {
                     let (stdout, stderr) = command.take_output();
                     return (code, stdout + &stderr);
                 }
-                KubectlProgress::Waits if !self.timeline.run().is_over() => self.advance(1),
-                other @ (KubectlProgress::Waits
+                KubectlProgress::Waiting if !self.timeline.run().is_over() => self.advance(1),
+                other @ (KubectlProgress::Waiting
                 | KubectlProgress::NeedsManifests(_)
                 | KubectlProgress::NeedsFile(_)
                 | KubectlProgress::NeedsEdit(_)) => panic!("{line}: {other:?}"),

@@ -22,8 +22,8 @@ fn a_created_deployment_gets_its_pods() {
     session.advance(30);
     let (_, found) = session.get(&format!("{DEPLOYMENTS}/web"));
     assert_eq!((&found["status"]["readyReplicas"], managers(&found)), (&json!(2), vec!["test"]));
-    let (code, again) = session.send("POST", &target, &deployment("web", 2));
-    assert_eq!((code, &again["reason"]), (409, &json!("AlreadyExists")));
+    let (code, duplicate) = session.send("POST", &target, &deployment("web", 2));
+    assert_eq!((code, &duplicate["reason"]), (409, &json!("AlreadyExists")));
     session.assert_replays();
 }
 

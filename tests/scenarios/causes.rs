@@ -179,8 +179,8 @@ fn explain_names_the_blocking_pdb_or_quota() {
     assert!(drain[1].contains("PodDisruptionBudget default/frontend"), "{drain:#?}");
     assert!(drain.last().is_some_and(|last| last.contains("kubectl drain n2")), "{drain:#?}");
     // After the drain, nothing blocks the node.
-    let over = explain_at("disruption-budget", 200, Kind::Node, "n2");
-    assert!(!over[0].contains("pod.held"), "{over:#?}");
+    let after_drain = explain_at("disruption-budget", 200, Kind::Node, "n2");
+    assert!(!after_drain[0].contains("pod.held"), "{after_drain:#?}");
     let short = explain_at("resource-quota", 200, Kind::Deployment, "kiosk");
     assert!(short[0].contains("FailedCreate"), "{short:#?}");
     assert!(short[1].contains("ResourceQuota default/cap"), "{short:#?}");

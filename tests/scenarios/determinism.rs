@@ -64,8 +64,8 @@ fn verified_digest(name: &str) -> String {
     let thread = std::thread::spawn(move || digest(&shared, unobserved));
     let [first, cloned] = digests_with_clone(&plan);
     assert_eq!(cloned, first, "{name}: from a clone half-way");
-    let again = thread.join().expect("a run does not panic");
-    assert_eq!(again, first, "{name}: at the same time in another thread, without observers");
+    let in_thread = thread.join().expect("a run does not panic");
+    assert_eq!(in_thread, first, "{name}: at the same time in another thread, without observers");
     let [original, other] = [plan.seed, plan.seed + 1].map(|seed| early_digest(&plan, seed));
     assert_ne!(original, other, "{name}: another seed is another run");
     first
@@ -100,7 +100,7 @@ fn compare_with_file(path: &str, text: &str) {
 }
 
 #[test]
-fn an_intervention_is_part_of_the_digest() {
+fn user_action_changes_the_digest() {
     let plan = common::plan("first-pod");
     let mut run = start_run(&plan, RunOptions::default());
     let mut other = run.clone();

@@ -42,7 +42,7 @@ fn start_churn_run(volumes: &str, expect: &str) -> Run {
 fn run_until(run: &mut Run, minute: u64) -> (u64, usize) {
     while run.now() < SimTime::from_secs(minute * 60) {
         run.play_until(run.now() + Span::mins(1));
-        run.forget_facts();
+        run.prune_facts();
     }
     let observation = run.seen().expect("the run is observed");
     (
@@ -57,10 +57,10 @@ fn pruning_facts_of_deleted_pods_does_not_change_the_result() {
     run_until(&mut run, 59);
     let mut unpruned = run.clone();
     // By then the pods and Jobs from the first hour have been deleted.
-    let (deleted, kept) = run_until(&mut run, 64);
-    assert_eq!(run_until(&mut run, 65), (deleted + 10, kept));
+    let (deleted, retained) = run_until(&mut run, 64);
+    assert_eq!(run_until(&mut run, 65), (deleted + 10, retained));
     let (short, full) = (run.finish(), unpruned.finish());
-    assert!(full.passed() && short.passed() && !run.lacks_facts());
+    assert!(full.passed() && short.passed() && !run.needs_pruned_facts());
     assert_eq!(short.digest, full.digest);
     let facts = |run: &Run| run.seen().map(|observation| observation.facts.len());
     assert_eq!(facts(&run), facts(&unpruned));
@@ -73,10 +73,10 @@ fn replay_of_a_failed_pruned_run_gives_the_full_report() {
     run_until(&mut run, 59);
     let mut unpruned = run.clone();
     run_until(&mut run, 66);
-    assert!(run.lacks_facts());
+    assert!(run.needs_pruned_facts());
     replay.skip_inspection();
     let (second, full) = (replay.finish(), unpruned.finish());
-    assert!(!full.passed() && !replay.lacks_facts());
+    assert!(!full.passed() && !replay.needs_pruned_facts());
     assert_eq!(format!("{second:?}"), format!("{full:?}"));
     assert_eq!(run.report().digest, full.digest);
     let last_causes = |run: &Run| {

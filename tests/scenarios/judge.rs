@@ -132,8 +132,8 @@ impl Formula {
 #[derive(Clone, Debug)]
 struct ExpectationCase {
     operator: &'static str,
-    that: Formula,
-    then: Formula,
+    condition: Formula,
+    consequence: Formula,
     from_ms: u64,
     length_ms: u64,
 }
@@ -151,13 +151,14 @@ fn cases() -> impl Strategy<Value = Vec<ExpectationCase>> {
     let from = prop_oneof![(0..49u64).prop_map(|secs| secs * 1_000), 0..49_000u64];
     let length = prop_oneof![1..5u64, (1..20u64).prop_map(|secs| secs * 1_000), 1..UNTIL_MS];
     let case = (operator, formula.clone(), formula, from, length);
-    let case = case.prop_map(|(operator, that, then, from_ms, length_ms)| ExpectationCase {
-        operator,
-        that,
-        then,
-        from_ms,
-        length_ms: length_ms.min(UNTIL_MS - from_ms),
-    });
+    let case =
+        case.prop_map(|(operator, condition, consequence, from_ms, length_ms)| ExpectationCase {
+            operator,
+            condition,
+            consequence,
+            from_ms,
+            length_ms: length_ms.min(UNTIL_MS - from_ms),
+        });
     prop::collection::vec(case, 600)
 }
 
@@ -166,15 +167,19 @@ type LeafHistory = Vec<(SimTime, Vec<bool>)>;
 
 impl ExpectationCase {
     fn to_ron(&self) -> String {
-        let ExpectationCase { operator, that, then, from_ms, length_ms } = self;
+        let ExpectationCase { operator, condition, consequence, from_ms, length_ms } = self;
         let end = match *operator {
             "before" => {
-                return format!("before(first: {}, then: {})", that.to_ron(), then.to_ron());
+                return format!(
+                    "before(first: {}, then: {})",
+                    condition.to_ron(),
+                    consequence.to_ron()
+                );
             }
             "always" | "never" => format!(r#"until: "{}ms""#, from_ms + length_ms),
             _ => format!(r#"within: "{length_ms}ms""#),
         };
-        format!(r#"{operator}(that: {}, from: "{from_ms}ms", {end})"#, that.to_ron())
+        format!(r#"{operator}(that: {}, from: "{from_ms}ms", {end})"#, condition.to_ron())
     }
 
     /// Returns when the expectation was met, or when an `always` or `never` was violated.
@@ -187,20 +192,22 @@ impl ExpectationCase {
         let first = |formula: &Formula, expected: bool| {
             states.clone().find(|(_, leaves)| formula.holds(leaves) == expected).map(|(at, _)| at)
         };
-        let held = match self.operator {
+        let met_at = match self.operator {
             "always" | "never" => {
-                let broken = first(&self.that, self.operator == "never").filter(|at| *at < end);
+                let broken =
+                    first(&self.condition, self.operator == "never").filter(|at| *at < end);
                 return broken.map_or(Ok(None), |at| Err(Some(at)));
             }
-            "eventually" => first(&self.that, true).filter(|at| *at <= end),
+            "eventually" => first(&self.condition, true).filter(|at| *at <= end),
             "settles" => {
                 let stretch =
-                    states.clone().rev().take_while(|(_, leaves)| self.that.holds(leaves));
+                    states.clone().rev().take_while(|(_, leaves)| self.condition.holds(leaves));
                 stretch.last().map(|(at, _)| at).filter(|at| *at <= end)
             }
-            _ => first(&self.that, true).filter(|at| first(&self.then, true) >= Some(*at)),
+            _ => first(&self.condition, true)
+                .filter(|at| first(&self.consequence, true) >= Some(*at)),
         };
-        held.map(Some).ok_or(None)
+        met_at.map(Some).ok_or(None)
     }
 }
 

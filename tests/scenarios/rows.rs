@@ -33,16 +33,16 @@ pub(crate) fn assert_table_is_current(results: &ExpectationResults) {
 }
 
 fn render_table(rows: &[TopicRow], results: &ExpectationResults) -> String {
-    let (prose, shown): (Vec<&TopicRow>, Vec<&TopicRow>) =
+    let (prose, simulated): (Vec<&TopicRow>, Vec<&TopicRow>) =
         rows.iter().partition(|row| row.scenario.is_empty());
     let mut lines = vec![
         "# What the course notes name".to_owned(),
         "\nWritten by `PROVA_REWRITE=1 cargo test --test scenarios`, which plays every scenario."
             .to_owned(),
-        format!("\n## Shown by a run: {} of {ROW_COUNT}\n", shown.len()),
+        format!("\n## Shown by a run: {} of {ROW_COUNT}\n", simulated.len()),
         "| id | what | scenario | expectation | held |\n|---|---|---|---|---|".to_owned(),
     ];
-    for TopicRow { id, name, scenario, shows, .. } in shown {
+    for TopicRow { id, name, scenario, shows, .. } in simulated {
         let found = results.get(&(scenario.clone(), shows.clone())).filter(|_| !shows.is_empty());
         let Some((operator, true)) = found else {
             panic!("{id}: {scenario} does not show “{shows}”")

@@ -60,12 +60,12 @@ proptest! {
         timeline.seek(SimTime::ZERO + Span::secs(detour));
         timeline.seek(at);
         prop_assert_eq!(fingerprint(timeline.run()), fingerprint(&reference));
-        let here = timeline.cursor();
-        timeline.seek_step(here.step / 2);
-        timeline.seek_step(here.step);
+        let cursor = timeline.cursor();
+        timeline.seek_step(cursor.step / 2);
+        timeline.seek_step(cursor.step);
         prop_assert_eq!(fingerprint(timeline.run()), fingerprint(&reference));
         prop_assert!(timeline.back());
-        prop_assert_eq!(timeline.cursor().step, here.step - 1);
+        prop_assert_eq!(timeline.cursor().step, cursor.step - 1);
         prop_assert!(timeline.forward());
         prop_assert_eq!(fingerprint(timeline.run()), fingerprint(&reference));
     }
@@ -102,13 +102,16 @@ fn seek_in_batches(timeline: &mut Timeline, goal: SeekTarget, batch: u64) {
     let mut before = timeline.cursor();
     for round in 0.. {
         let arrived = timeline.go_on(goal, batch);
-        let here = timeline.cursor();
+        let cursor = timeline.cursor();
         // The first batch may start from a checkpoint.
-        assert!(round == 0 || here.step <= before.step + 2 * batch, "a bite of {batch} is too big");
+        assert!(
+            round == 0 || cursor.step <= before.step + 2 * batch,
+            "a bite of {batch} is too big"
+        );
         if arrived {
             return;
         }
-        before = here;
+        before = cursor;
     }
 }
 
@@ -116,8 +119,8 @@ fn seek_in_batches(timeline: &mut Timeline, goal: SeekTarget, batch: u64) {
 fn interrupted_seek_leaves_a_valid_state() {
     let plan = plan("leader-election");
     let end = plan.until;
-    let mut whole = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
-    whole.seek(end);
+    let mut direct = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
+    direct.seek(end);
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(at(100));
     timeline.seek(at(10));
@@ -136,7 +139,7 @@ fn interrupted_seek_leaves_a_valid_state() {
     assert!(timeline.back() && timeline.forward());
     assert_eq!(fingerprint(timeline.run()), fingerprint(reference.run()));
     timeline.seek(end);
-    assert_eq!(fingerprint(timeline.run()), fingerprint(whole.run()));
+    assert_eq!(fingerprint(timeline.run()), fingerprint(direct.run()));
 }
 
 #[test]
@@ -248,8 +251,8 @@ fn saved_session_replays_identically() {
     let done = fingerprint(timeline.run());
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
-    let again = load_plan(file, vec![(file.to_owned(), saved)]);
-    let mut run = Run::new(again, RunOptions::default()).unwrap();
+    let reloaded = load_plan(file, vec![(file.to_owned(), saved)]);
+    let mut run = Run::new(reloaded, RunOptions::default()).unwrap();
     run.play_until(plan.until);
     assert_eq!(fingerprint(&run), done);
     let mut untouched = Run::new(plan.clone(), RunOptions::default()).unwrap();
@@ -291,20 +294,20 @@ fn user_action_is_replayed_after_a_rewind() {
 }
 
 #[test]
-fn actions_of_one_instant_keep_their_order_in_the_saved_scenario() {
+fn simultaneous_actions_keep_their_order_when_saved() {
     let file = "scenarios/first-pod.ron";
     let plan = load_plan(file, Vec::new());
     let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(at(15));
-    // Its end falls on the very nanosecond of the next action.
+    // The fault ends at exactly the time of the next action.
     act(&mut timeline, "crash(target: kubelet(\"n1\"), for: \"5s\")");
     timeline.seek(at(20));
     act(&mut timeline, "crash(kubelet(\"n1\"))");
     timeline.seek(plan.until);
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
-    let again = load_plan(file, vec![(file.to_owned(), saved)]);
-    let mut run = Run::new(again, RunOptions::default()).unwrap();
+    let reloaded = load_plan(file, vec![(file.to_owned(), saved)]);
+    let mut run = Run::new(reloaded, RunOptions::default()).unwrap();
     run.play_until(plan.until);
     assert_eq!(fingerprint(&run), fingerprint(timeline.run()));
 }
@@ -334,7 +337,7 @@ fn manual_apply_is_saved_as_an_apply_step() {
 }
 
 #[test]
-fn many_user_actions_are_marked_and_saved_in_the_order_of_time() {
+fn user_actions_are_marked_and_saved_in_time_order() {
     let file = "scenarios/first-pod.ron";
     let mut timeline = Timeline::new(load_plan(file, Vec::new()), RunOptions::default()).unwrap();
     for number in (0..150).rev() {
@@ -346,8 +349,8 @@ fn many_user_actions_are_marked_and_saved_in_the_order_of_time() {
     assert!(actions.len() == 150 && actions.is_sorted_by_key(|mark| mark.at));
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
-    let again = load_plan(file, vec![(file.to_owned(), saved)]);
-    let by_hand: Vec<_> = again.steps.iter().filter(|step| step.at >= at(10)).collect();
+    let reloaded = load_plan(file, vec![(file.to_owned(), saved)]);
+    let by_hand: Vec<_> = reloaded.steps.iter().filter(|step| step.at >= at(10)).collect();
     assert!(by_hand.len() >= 150 && by_hand.is_sorted_by_key(|step| step.at));
 }
 
@@ -356,9 +359,9 @@ fn next_and_previous_fact_move_the_cursor() {
     let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
     timeline.seek(SimTime::ZERO + Span::secs(100));
     let first = timeline.next_fact(|_, _| true).unwrap();
-    let here = timeline.cursor();
+    let cursor = timeline.cursor();
     let second = timeline.next_fact(|_, _| true).unwrap();
-    assert!(second > first && timeline.cursor() >= here);
+    assert!(second > first && timeline.cursor() >= cursor);
     timeline.previous_fact(|_, _| true).unwrap();
-    assert!(timeline.cursor() <= here);
+    assert!(timeline.cursor() <= cursor);
 }

@@ -47,7 +47,7 @@ const HEADER: &str = "\
 
 ";
 
-/// Every kind that is read; a kind may have a row for each version, the one to recommend first.
+/// The supported kinds, with one row per version and the recommended version first.
 const ROWS: &[fn(&mut SchemaGenerator) -> String] = &[
     row::<core::Namespace>,
     row::<core::Node>,

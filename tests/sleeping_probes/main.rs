@@ -33,7 +33,7 @@ struct RunResult {
 fn run_plan(plan: &Arc<Plan>, is_awake: bool) -> RunResult {
     let mut run = Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
     if is_awake {
-        run.keep_probes_awake();
+        run.disable_probe_skipping();
     }
     let mut writes = Vec::new();
     let mut position = run.seen().expect("it is observed").journal().position();
@@ -147,12 +147,12 @@ fn a_run_from_a_dump_writes_the_same_objects() {
 
 #[test]
 fn probes_that_succeed_cost_no_events() {
-    let plan = load_plan(&random_scenario::steady());
+    let plan = load_plan(&random_scenario::steady_scenario());
     let [asleep, awake] = [false, true].map(|is_awake| {
         let mut run =
             Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
         if is_awake {
-            run.keep_probes_awake();
+            run.disable_probe_skipping();
         }
         run.play_until(SimTime::from_secs(60));
         let before = run.sim().delivered();

@@ -220,8 +220,8 @@ pub(crate) fn generate(seed: u64) -> String {
     )
 }
 
-/// Two minutes of four pods, one for each handler, with two probes a second each.
-pub(crate) fn steady() -> String {
+/// A two-minute scenario with one pod per handler type, each probed twice a second.
+pub(crate) fn steady_scenario() -> String {
     let handlers = ["httpGet", "tcpSocket", "grpc", "exec"];
     let objects = handlers.map(|handler| {
         let action =

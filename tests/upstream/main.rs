@@ -1,8 +1,8 @@
 //! Runs the conformance cases in `tests/conformance` (or in `PROVA_VECTORS`) through the functions
 //! that the simulated components themselves use, and prints a line per file.
 //!
-//! A kind of case that a runner does not know counts as failed, never as skipped. The run fails if
-//! any case fails, or if a file has no runner or cannot be read.
+//! An unknown case kind counts as failed, not skipped. The run fails if any case fails, or if a file has no
+//! runner or cannot be read.
 //!
 //! `cargo test --test upstream -- quantity` runs only the files whose name contains the word.
 

@@ -1,4 +1,4 @@
-//! ControllerRevision: a past pod template, to which a StatefulSet or DaemonSet can roll back.
+//! ControllerRevision: a pod template snapshot for StatefulSet and DaemonSet rollbacks.
 
 use std::sync::Arc;
 

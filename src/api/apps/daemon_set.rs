@@ -42,7 +42,7 @@ pub struct DaemonSetSpec {
     pub update_strategy: DaemonSetUpdateStrategy,
     /// Seconds that a pod must be ready to count as available. Default: 0.
     pub min_ready_seconds: i32,
-    /// How many old ControllerRevisions are kept. Default: 10.
+    /// The number of old ControllerRevisions to retain. Default: 10.
     pub revision_history_limit: i32,
 }
 

@@ -97,7 +97,7 @@ pub struct DeploymentSpec {
     pub strategy: DeploymentStrategy,
     /// Seconds that a pod must be ready to count as available. Default: 0.
     pub min_ready_seconds: i32,
-    /// How many old ReplicaSets are kept. Default: 10.
+    /// The number of old ReplicaSets to retain. Default: 10.
     pub revision_history_limit: i32,
     /// Whether rollouts are paused.
     #[serde(skip_serializing_if = "std::ops::Not::not")]

@@ -1,4 +1,4 @@
-//! StatefulSet: pods with stable names, an order, and their own storage.
+//! StatefulSet: ordered pods with stable names and persistent storage.
 
 use std::sync::Arc;
 
@@ -43,11 +43,11 @@ pub struct StatefulSetSpec {
     /// The raw templates of each pod's claims, which are named `TEMPLATE-NAME-0`, …
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub volume_claim_templates: Vec<Value>,
-    /// The headless Service that gives the pods their names in DNS.
+    /// The headless Service that provides the pods' DNS names.
     pub service_name: Str,
     pub pod_management_policy: PodManagementPolicy,
     pub update_strategy: StatefulSetUpdateStrategy,
-    /// How many old ControllerRevisions are kept. Default: 10.
+    /// The number of old ControllerRevisions to retain. Default: 10.
     pub revision_history_limit: i32,
     /// Seconds that a pod must be ready to count as available. Default: 0.
     pub min_ready_seconds: i32,

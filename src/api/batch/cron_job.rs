@@ -47,9 +47,9 @@ pub struct CronJobSpec {
     pub suspend: bool,
     /// The template for new Jobs.
     pub job_template: JobTemplateSpec,
-    /// How many complete Jobs are kept. Default: 3.
+    /// The number of successful Jobs to retain. Default: 3.
     pub successful_jobs_history_limit: i32,
-    /// How many failed Jobs are kept. Default: 1.
+    /// The number of failed Jobs to retain. Default: 1.
     pub failed_jobs_history_limit: i32,
 }
 
@@ -201,8 +201,8 @@ impl Describe for CronJob {
     fn check(&self, errors: &mut Vec<FieldError>) {
         check_spec(&self.spec, None, errors);
         let name = &self.metadata.name;
-        if name.len() > NAME_LENGTH_MAX {
-            let detail = format!("must be no more than {NAME_LENGTH_MAX} characters");
+        if name.len() > MAX_NAME_LEN {
+            let detail = format!("must be no more than {MAX_NAME_LEN} characters");
             errors.push(FieldError::invalid_text("metadata.name", name, &detail));
         }
     }
@@ -213,8 +213,7 @@ impl Describe for CronJob {
     }
 }
 
-/// Longest name of a new CronJob.
-const NAME_LENGTH_MAX: usize = 52;
+const MAX_NAME_LEN: usize = 52;
 
 /// Source: as above, `validateCronJobSpec`.
 fn check_spec(spec: &CronJobSpec, stored: Option<&CronJobSpec>, errors: &mut Vec<FieldError>) {

@@ -60,7 +60,7 @@ pub struct Job {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct JobSpec {
-    /// How many pods run at once. Default: 1.
+    /// The maximum number of pods that run in parallel. Default: 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub parallelism: Option<i32>,
     /// The number of pods that must succeed. If unset, the Job completes once one pod has succeeded and all

@@ -1,4 +1,4 @@
-//! A Job's pod failure policy and success policy: the rules by which it fails or completes early.
+//! Pod failure policies and success policies, which let a Job fail or complete early.
 //!
 //! Source: kubernetes/api:batch/v1/types.go.
 

@@ -80,14 +80,14 @@ pub(crate) const COLUMNS: &[Column<Job>] = &[
 ];
 
 fn format_status(job: &Job, _: Time) -> String {
-    let has = |condition: &Str| job.status.conditions.is_true(condition);
+    let has_condition = |condition: &Str| job.status.conditions.is_true(condition);
     let status = match () {
-        () if has(&COMPLETE) => "Complete",
-        () if has(&FAILED) => "Failed",
+        () if has_condition(&COMPLETE) => "Complete",
+        () if has_condition(&FAILED) => "Failed",
         () if job.metadata.is_terminating() => "Terminating",
-        () if has(&SUSPENDED) => "Suspended",
-        () if has(&FAILURE_TARGET) => "FailureTarget",
-        () if has(&SUCCESS_CRITERIA_MET) => "SuccessCriteriaMet",
+        () if has_condition(&SUSPENDED) => "Suspended",
+        () if has_condition(&FAILURE_TARGET) => "FailureTarget",
+        () if has_condition(&SUCCESS_CRITERIA_MET) => "SuccessCriteriaMet",
         () => "Running",
     };
     status.to_owned()

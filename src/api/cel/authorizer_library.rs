@@ -1,6 +1,6 @@
 //! CEL's `authorizer` library: authorization checks for the user of a request.
 //!
-//! Simplified: selectors of fields and labels are not taken into account.
+//! Simplified: field and label selectors are ignored.
 //! Source: kubernetes/apiserver:pkg/cel/library/authz.go.
 
 use super::evaluate::EvalResult;

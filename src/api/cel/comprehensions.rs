@@ -1,5 +1,5 @@
-//! Comprehensions over lists and maps: the two-variable and sorting macros that the parser leaves
-//! unexpanded, and those that build a list.
+//! Evaluates list-building comprehensions, and the two-variable and sorting macros that the parser does not
+//! expand.
 //!
 //! Source: google/cel-go:ext/{comprehensions,lists}.go.
 
@@ -22,7 +22,7 @@ pub(super) fn variable_count(call: &CallExpr) -> Option<usize> {
     }
 }
 
-/// The optional condition and the element expression of a `build_map` or `filter`.
+/// The optional condition and the element expression of a `map` or `filter` macro.
 type ListBuilder<'a> = (Option<&'a IdedExpr>, &'a IdedExpr);
 
 /// Matches a comprehension that only appends elements to a list.

@@ -137,7 +137,7 @@ fn check_operand_types(call: &CallExpr, scope: TypeScope<'_>) -> Option<String> 
         let is_index = ["double", "dyn", "int", "uint"].contains(&b);
         return if a.starts_with("list") && !is_index { no_overload() } else { None };
     }
-    // Numbers of different types compare with each other.
+    // Numbers of different types are comparable.
     let is_number = |kind: &str| ["double", "int", "uint"].contains(&kind);
     let is_ordered = COMPARISONS[2..].contains(&name);
     let is_checked = COMPARISONS.contains(&name) || ARITHMETIC.contains(&name);

@@ -72,7 +72,7 @@ const QUANTITY_ARITHMETIC: Overloads = &[
     "kubernetes.Quantity.(int) -> kubernetes.Quantity",
 ];
 
-/// Operators, by the names that the parser gives them.
+/// Operator overloads, keyed by the parser's operator name.
 const OPERATORS: &[(&str, Overloads)] = &[
     ("_==_", &["(A, A) -> bool"]),
     ("_!=_", &["(A, A) -> bool"]),

@@ -18,7 +18,7 @@ use super::{
     semantic_versions, string_functions, timestamps, type_conversions, undeclared_names,
 };
 
-/// Types that an expression can name.
+/// The type names available in expressions.
 pub(super) const TYPES: [&str; 10] =
     ["bool", "bytes", "double", "int", "list", "map", "null_type", "string", "type", "uint"];
 
@@ -125,7 +125,7 @@ pub(super) const MAX_STRING_LEN: usize = 10_000_000;
 
 /// The maximum length of a concatenated list.
 ///
-/// Simplified: upstream does not copy lists that are joined, so it has no such limit.
+/// Simplified: upstream concatenates lists without copying, so it has no such limit.
 pub(super) const MAX_LIST_LEN: usize = 1_000_000;
 
 pub(super) fn cost_exceeded<T>() -> Result<T, String> {

@@ -1,5 +1,5 @@
-//! List values and their equality. Lists with `x-kubernetes-list-type: set` or `map` ignore order,
-//! and `+` adds no item that is already present.
+//! List values and their equality. Lists with `x-kubernetes-list-type: set` or `map` ignore order, and `+`
+//! merges duplicates.
 //!
 //! Source: kubernetes/apiserver:pkg/cel/common/valuesunstructured.go `unstructuredSetList`,
 //! `unstructuredMapList`.

@@ -11,7 +11,7 @@ use super::functions::{MAX_LIST_LEN, add, cost_exceeded};
 use super::value::Value;
 
 /// The maximum length of `lists.range`. Each element costs 1.
-const RANGE_MAX: i64 = 1_000_000;
+const MAX_RANGE_LEN: i64 = 1_000_000;
 
 /// Calls a list function. Returns `None` if no overload matches.
 pub(super) fn call(name: &str, args: &[Value]) -> Option<EvalResult> {
@@ -69,7 +69,7 @@ fn call_list_transform(name: &str, args: &[Value]) -> Option<EvalResult> {
         ("slice", [Value::List(items), Value::Int(from), Value::Int(to)]) => {
             slice(items, *from, *to)
         }
-        ("lists.range", [Value::Int(count)]) if *count > RANGE_MAX => cost_exceeded(),
+        ("lists.range", [Value::Int(count)]) if *count > MAX_RANGE_LEN => cost_exceeded(),
         ("lists.range", [Value::Int(count)]) => list((0..*count).map(Value::Int).collect()),
         _ => return None,
     })

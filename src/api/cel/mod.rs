@@ -3,13 +3,13 @@
 //! The `cel` crate parses expressions, but they are evaluated here: the crate iterates over maps in random
 //! order, which would break determinism, and Kubernetes adds its own functions.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `evaluate` `comprehensions` `functions` | evaluation, comprehensions and function calls |
 //! | `value` `opaque_values` `type_conversions` | values, opaque values and type conversions |
 //! | `numbers` `string_functions` `regexp` `string_format` `list_equality` `list_functions` `timestamps` | functions by type |
 //! | `network_functions` `address_parser` `semantic_versions` `named_formats` `authorizer_library` | Kubernetes' CEL libraries |
-//! | `runtime_cost` `cost_estimate` | runtime cost; a static lower bound of it |
+//! | `runtime_cost` `cost_estimate` | runtime cost and static cost estimation |
 //! | `undeclared_names` `expression_result_type` `find_type_errors` | static checks before evaluation |
 //! | `types` `function_signatures` `type_checker` | type checking when all variables are declared |
 //!

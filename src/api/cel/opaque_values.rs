@@ -1,4 +1,4 @@
-//! Values that only functions construct: timestamps, addresses, versions and authorization checks.
+//! CEL's opaque values: timestamps, addresses, versions and authorization checks.
 
 use core::net::IpAddr;
 use std::cmp::Ordering;

@@ -13,7 +13,7 @@ use super::runtime_cost::EXCEEDED;
 use super::value::{MapKey, Value};
 
 /// Digits beyond this precision are not significant.
-const PRECISION_MAX: usize = 1_000;
+const MAX_PRECISION: usize = 1_000;
 
 /// Substitutes `args` into a format string.
 ///
@@ -60,7 +60,7 @@ fn parse_precision(text: &str) -> Result<(Option<usize>, &str), String> {
         );
     };
     match after[..end].parse() {
-        Ok(precision) if precision <= PRECISION_MAX => Ok((Some(precision), &after[end..])),
+        Ok(precision) if precision <= MAX_PRECISION => Ok((Some(precision), &after[end..])),
         Ok(precision) => Err(format!("precision {precision} is too large")),
         Err(error) => Err(format!("error while converting precision to integer: {error}")),
     }

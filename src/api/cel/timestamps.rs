@@ -165,9 +165,9 @@ pub(super) fn is_duration(text: &str) -> bool {
 /// Formats a duration like `string(x)`, for example `5400s`.
 pub(super) fn format_duration(nanos: i128) -> String {
     let sign = if nanos < 0 { "-" } else { "" };
-    let (whole, rest) = (nanos.abs() / SECOND, nanos.abs() % SECOND);
+    let (seconds, rest) = (nanos.abs() / SECOND, nanos.abs() % SECOND);
     let fraction = if rest == 0 { String::new() } else { format!(".{rest:09}") };
-    format!("{sign}{whole}{}s", fraction.trim_end_matches('0'))
+    format!("{sign}{seconds}{}s", fraction.trim_end_matches('0'))
 }
 
 /// Calls a timestamp or duration function. Returns `None` if no overload matches.

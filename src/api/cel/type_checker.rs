@@ -206,7 +206,7 @@ impl<'a, F: FieldTypes> TypeChecker<'a, F> {
         Err(mismatch_message(&self.bindings.substitute(expected), &self.bindings.substitute(&ty)))
     }
 
-    /// Checks the loop that the parser generates for `all`, `exists`, `map_type` and `filter`.
+    /// Checks the loop that the parser generates for `all`, `exists`, `map` and `filter`.
     fn comprehension_type(&mut self, fold: &'a ComprehensionExpr) -> TypeResult<F> {
         let range = self.infer_resolved(&fold.iter_range)?;
         let (key, item) = self.iteration_types(&range)?;

@@ -81,7 +81,7 @@ pub const RESERVED: [&str; 21] = [
 pub enum MapKey {
     /// `true`
     Bool(bool),
-    /// `7`, and `7u`, which is the same key.
+    /// An integer key. `7` and `7u` are the same key.
     Int(i64),
     /// `'a'`
     Text(Arc<str>),

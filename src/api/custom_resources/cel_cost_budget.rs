@@ -1,6 +1,5 @@
-//! Checks the estimated cost of a CRD's validation rules against the budget. No object exists yet,
-//! so lists and strings count at the schema's maximum length: `maxItems` and `maxLength` make a
-//! rule cheaper.
+//! Checks the estimated cost of a CRD's validation rules against the budget. The estimate assumes the maximum
+//! list and string lengths, so `maxItems` and `maxLength` lower it.
 //!
 //! Simplified: the estimate is lower than Kubernetes' (see [`Expression::least_cost`]), so a rule just above
 //! the limit is accepted. The cost of message expressions and the total cost of all rules are not estimated.
@@ -17,8 +16,7 @@ use super::structural_schema_check::{declared_properties, declared_type};
 
 /// The maximum estimated cost of a rule: upstream's `StaticEstimatedCostLimit`.
 const LIMIT: u64 = 10_000_000;
-/// The maximum request size in bytes.
-const REQUEST_MAX: u64 = 3 * 1024 * 1024;
+const MAX_REQUEST_BYTES: u64 = 3 * 1024 * 1024;
 /// The size of the quotes or brackets around a string, list or map.
 const DELIMITER_BYTES: u64 = 2;
 
@@ -55,10 +53,10 @@ impl SchemaSizes for SizedSchema<'_> {
         let schema = self.0;
         let text = || schema_limit(schema, "maxLength").map(|max| max.saturating_mul(4));
         if is_true(schema, "x-kubernetes-int-or-string") {
-            return text().unwrap_or(REQUEST_MAX - DELIMITER_BYTES);
+            return text().unwrap_or(MAX_REQUEST_BYTES - DELIMITER_BYTES);
         }
         let max_count = |schema: &Json, overhead: u64| {
-            (REQUEST_MAX - DELIMITER_BYTES) / (min_json_size(schema) + overhead)
+            (MAX_REQUEST_BYTES - DELIMITER_BYTES) / (min_json_size(schema) + overhead)
         };
         match (declared_type(schema), schema.get("format").and_then(Json::as_str)) {
             ("array", _) => schema_limit(schema, "maxItems")
@@ -68,11 +66,11 @@ impl SchemaSizes for SizedSchema<'_> {
             }),
             ("string", Some("date" | "date-time" | "duration")) => 0,
             ("string", Some("byte")) => {
-                schema_limit(schema, "maxLength").unwrap_or(REQUEST_MAX - DELIMITER_BYTES)
+                schema_limit(schema, "maxLength").unwrap_or(MAX_REQUEST_BYTES - DELIMITER_BYTES)
             }
             ("string", _) => text()
                 .or_else(|| longest_enum_value(schema))
-                .unwrap_or(REQUEST_MAX - DELIMITER_BYTES),
+                .unwrap_or(MAX_REQUEST_BYTES - DELIMITER_BYTES),
             _ => 0,
         }
     }
@@ -139,7 +137,7 @@ pub(super) fn cost_limit_error(
     schema: &Json,
     count: Cardinality,
 ) -> Option<String> {
-    let count = count.0.unwrap_or_else(|| REQUEST_MAX / (min_json_size(schema) + 1));
+    let count = count.0.unwrap_or_else(|| MAX_REQUEST_BYTES / (min_json_size(schema) + 1));
     let cost = rule.least_cost(SizedSchema(schema)).saturating_mul(count);
     (cost > LIMIT).then(|| {
         let factor = (cost / LIMIT).min(100);

@@ -3,7 +3,7 @@
 //! A rule that uses `oldSelf` is a transition rule. It is skipped if there is no old value, unless it sets
 //! `optionalOldSelf`.
 //!
-//! Simplified: a rule with functions that are not simulated counts as true.
+//! Simplified: a rule that uses unsimulated functions always passes.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apiserver/schema/cel/validation.go.
 
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use super::{META_FIELDS, cel_values, child_path, display_path, display_value};
 
 /// The maximum size of an evaluated message in bytes.
 /// Source: kubernetes/apiserver:pkg/apis/cel/config.go `MaxEvaluatedMessageExpressionSizeBytes`.
-const MESSAGE_MAX: usize = 5 * 1024;
+const MAX_MESSAGE_BYTES: usize = 5 * 1024;
 
 const OUT_OF_BUDGET: &str =
     "validation failed due to running out of cost budget, no further validation rules will be run";
@@ -72,7 +72,7 @@ struct RuleValidator {
     cache: OrderedMap<String, Result<CompiledRule, String>>,
 }
 
-/// Whether a schema has rules anywhere.
+/// Whether a schema or any nested schema has CEL rules.
 pub(super) fn has_rules(schema: &Json) -> bool {
     let rules = schema.get("x-kubernetes-validations").and_then(Json::as_array);
     let inner =
@@ -302,7 +302,7 @@ impl RuleValidator {
                     .ok()
                     .and_then(|value| value.as_text().map(|text| text.trim().to_owned()));
                 let is_valid = |text: &String| {
-                    !text.is_empty() && !text.contains('\n') && text.len() <= MESSAGE_MAX
+                    !text.is_empty() && !text.contains('\n') && text.len() <= MAX_MESSAGE_BYTES
                 };
                 Ok(result.filter(is_valid))
             }

@@ -1,5 +1,5 @@
-//! Derives the CEL types of an object's fields from its schema and type-checks rules against them:
-//! `self.replcas` and `self.replicas == '3'` are rejected before any object exists.
+//! Derives CEL types from a schema and type-checks rules, so that `self.replcas` and `self.replicas == '3'`
+//! are rejected when the CRD is validated.
 //!
 //! Source: kubernetes/apiserver:pkg/cel/common/schemas.go `SchemaDeclType`, pkg/cel/escaping.go;
 //! kubernetes/apiextensions-apiserver:pkg/apiserver/schema/cel/compilation.go,

@@ -1,6 +1,6 @@
 //! Validates a CRD's `spec.conversion`: the strategy that converts objects between versions.
 //!
-//! Simplified: a webhook's certificate is not read.
+//! Simplified: the webhook's certificate is not validated.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go
 //! `validateCustomResourceConversion`; kubernetes/apiserver:pkg/util/webhook/validation.go.
 

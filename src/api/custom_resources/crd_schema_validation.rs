@@ -1,4 +1,4 @@
-//! Validates the schemas and rules of a CRD itself, before any object exists.
+//! Validates the schemas and CEL rules of a CRD.
 //!
 //! Simplified: defaults are not validated against rules. For an invalid rule, only its text and first error
 //! are shown, without a line number.
@@ -41,7 +41,7 @@ const FORBIDDEN_WITH_STATUS: [&str; 14] = [
 /// The API server's message, which lists the fields of its Go type.
 const STATUS_ROOT_ERROR: &str = "only [Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields XValidations] fields are allowed at the root of the schema if the status subresource is enabled";
 
-/// Checks the schemas of all versions, with the rules in them.
+/// Validates the schemas and CEL rules of all versions.
 pub(super) fn check_schemas(versions: &[Json], errors: &mut Vec<FieldError>) {
     let has_status = |version: &Json| {
         version.pointer("/subresources/status").is_some_and(|value| !value.is_null())

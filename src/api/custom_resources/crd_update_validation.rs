@@ -1,7 +1,7 @@
-//! Validates updates of a CustomResourceDefinition: etcd stores its objects by its names and
-//! versions, which restricts changes to them.
+//! Validates CRD updates. Changes to names and versions are restricted because objects in etcd depend on
+//! them.
 //!
-//! Simplified: where `status.storedVersions` is empty, the storage version of the old definition counts.
+//! Simplified: if `status.storedVersions` is empty, the old CRD's storage version is used.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go
 //! `validateCustomResourceDefinitionUpdate`, pkg/registry/customresourcedefinition/strategy.go
 //! `PrepareForUpdate`.

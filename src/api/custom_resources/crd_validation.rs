@@ -19,7 +19,7 @@ use super::{conversion_validation, crd_schema_validation, printer_column_validat
 const APPROVAL_ANNOTATION: &str = "api-approved.kubernetes.io";
 const ENHANCEMENT: &str = "see https://github.com/kubernetes/enhancements/pull/1111";
 /// The maximum length of a `deprecationWarning` in bytes.
-const WARNING_MAX: usize = 256;
+const MAX_WARNING_BYTES: usize = 256;
 
 /// Returns a field of each version with its error path. If it is the same in all versions, the API server
 /// stores it once, as `spec.{shared}`.
@@ -124,8 +124,8 @@ fn check_versions(versions: &[Json], errors: &mut Vec<FieldError>) {
         let problems = [
             (version.get("deprecated") != Some(&Json::Bool(true)))
                 .then(|| "can only be set for deprecated versions".to_owned()),
-            (warning.len() > WARNING_MAX)
-                .then(|| format!("must be <= {WARNING_MAX} characters long")),
+            (warning.len() > MAX_WARNING_BYTES)
+                .then(|| format!("must be <= {MAX_WARNING_BYTES} characters long")),
             warning.is_empty().then(|| "must not be an empty string".to_owned()),
             invalid.map(|(index, _)| {
                 format!("must only contain printable UTF-8 characters; non-printable character found at index {index}")

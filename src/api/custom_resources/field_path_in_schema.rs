@@ -1,4 +1,4 @@
-//! JSON paths to an object's fields, as CRDs write them: `.spec.size`, `.labels['a.b']`.
+//! Resolves the JSON paths used in CRDs, such as `.spec.size` and `.labels['a.b']`.
 //!
 //! Source: kubernetes/apiextensions-apiserver:pkg/apiserver/schema/cel/validation.go `ValidFieldPath`.
 

@@ -1,7 +1,7 @@
 //! Custom resources: pruning, defaulting and validation by the schema of a
 //! CustomResourceDefinition.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `normalization` `list_types` | pruning and defaulting; uniqueness of list items |
 //! | `object_validation` | validation of types, bounds, patterns and required fields |

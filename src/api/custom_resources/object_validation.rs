@@ -267,8 +267,9 @@ fn check_number(schema: &Json, number: &Number, path: &str, result: &mut SchemaR
 /// go-openapi/swag:convert.go `IsFloat64AJSONInteger`.
 fn is_multiple(number: f64, factor: f64) -> bool {
     let quotient = if factor < 1.0 { 1.0 / factor * number } else { number / factor };
-    let whole = quotient.trunc();
-    quotient == whole || (quotient - whole).abs() / (quotient.abs() + whole.abs()) < 1e-9
+    let truncated = quotient.trunc();
+    quotient == truncated
+        || (quotient - truncated).abs() / (quotient.abs() + truncated.abs()) < 1e-9
 }
 
 /// The items of the old list by map key. Empty unless the list type is `map`.

@@ -12,9 +12,9 @@ use super::crd_validation::{per_version_field, string_field};
 use super::field_path_in_schema::resolve_path;
 use super::structural_schema_check::declared_type;
 
-/// Types that a column can have. Source: as above, `printerColumnDatatypes`.
+/// The valid column types. Source: as above, `printerColumnDatatypes`.
 const TYPES: [&str; 5] = ["boolean", "date", "integer", "number", "string"];
-/// Formats that a column can have. Source: as above, `customResourceColumnDefinitionFormats`.
+/// The valid column formats. Source: as above, `customResourceColumnDefinitionFormats`.
 const FORMATS: [&str; 8] =
     ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
 const MAX_SELECTABLE_FIELDS: usize = 8;

@@ -1,5 +1,4 @@
-//! Validates a schema's keywords and their combinations: lists and their keys, rules and their
-//! messages.
+//! Validates schema keywords, including list types, list map keys and CEL rule fields.
 //!
 //! Simplified: `x-kubernetes-list-type: set` on a non-array is rejected for its type and also for non-atomic
 //! items. Kubernetes reports only the type.
@@ -13,7 +12,7 @@ use crate::api::validation::FieldError;
 use super::structural_schema_check::{declared_properties, declared_type, has_keyword};
 use super::{META_FIELDS, field_path_in_schema, normalization};
 
-/// Types that a schema can have. Source: as above, `openapiV3Types`.
+/// The valid schema types. Source: as above, `openapiV3Types`.
 const TYPES: [&str; 6] = ["array", "boolean", "integer", "number", "object", "string"];
 /// The valid values of a rule's `reason`.
 const REASONS: [&str; 4] =
@@ -95,8 +94,8 @@ fn check_simple_keywords(
         errors.push(FieldError::not_supported(at("type"), value, &TYPES));
     }
     let has_default = schema.get("default").is_some_and(|value| !value.is_null());
-    if let Some(inside) = cx.no_default.filter(|_| has_default) {
-        errors.push(FieldError::forbidden(at("default"), &format!("must not be set {inside}")));
+    if let Some(location) = cx.no_default.filter(|_| has_default) {
+        errors.push(FieldError::forbidden(at("default"), &format!("must not be set {location}")));
     }
     for keyword in UNSUPPORTED_KEYWORDS.into_iter().filter(|keyword| has_keyword(schema, keyword)) {
         errors.push(FieldError::forbidden(at(keyword), &format!("{keyword} is not supported")));

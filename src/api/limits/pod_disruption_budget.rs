@@ -67,7 +67,7 @@ pub struct PodDisruptionBudgetStatus {
     /// The eviction times of pods whose deletion has not been observed yet.
     #[serde(skip_serializing_if = "OrderedMap::is_empty")]
     pub disrupted_pods: OrderedMap<Str, Time>,
-    /// How many pods may be evicted now.
+    /// The number of evictions currently allowed.
     pub disruptions_allowed: i32,
     /// The number of healthy pods.
     pub current_healthy: i32,

@@ -27,7 +27,7 @@ pub struct PriorityClass {
     /// Whether this is the default for pods without a class.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub global_default: bool,
-    /// `PreemptLowerPriority` or `Never`; empty means the former.
+    /// `PreemptLowerPriority` (the default if empty) or `Never`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub preemption_policy: Str,
 }
@@ -113,7 +113,7 @@ impl Pod {
     }
 }
 
-/// The classes that every cluster has, with their values.
+/// The built-in priority classes and their values.
 /// Source: kubernetes/kubernetes:pkg/apis/scheduling/v1/helpers.go.
 pub const SYSTEM_CLASSES: [(Str, i32); 2] = [
     (arcstr::literal!("system-cluster-critical"), 2_000_000_000),

@@ -1,4 +1,4 @@
-//! Quota evaluation: an object's usage, the quotas that match it, and whether it fits into them.
+//! Computes an object's resource usage and checks it against matching quotas.
 //!
 //! Used by the API server during admission and by the quota controller when it recalculates usage.
 //!

@@ -246,7 +246,7 @@ impl Describe for ResourceQuota {
             errors.push(FieldError::invalid_text(path, &amount.to_string(), detail));
         }
         let scopes: Vec<Str> = self.scope_requirements().map(|scope| scope.scope_name).collect();
-        let has = |name: &str| scopes.iter().any(|scope| scope == name);
+        let has_scope = |name: &str| scopes.iter().any(|scope| scope == name);
         let listed = &self.spec.scopes;
         if scopes.iter().any(|scope| !SCOPES.contains(&scope.as_str())) {
             errors.push(FieldError::invalid_json("spec.scopes", listed, "unsupported scope"));
@@ -268,7 +268,8 @@ impl Describe for ResourceQuota {
         {
             check_selector(scope, errors);
         }
-        if has("BestEffort") && has("NotBestEffort") || has("Terminating") && has("NotTerminating")
+        if has_scope("BestEffort") && has_scope("NotBestEffort")
+            || has_scope("Terminating") && has_scope("NotTerminating")
         {
             errors.push(FieldError::invalid_json("spec.scopes", listed, "conflicting scopes"));
         }

@@ -26,7 +26,7 @@ pub struct IngressRules {
     pub paths: Vec<PathRule>,
 }
 
-/// One path of one host.
+/// Maps a host and path to a backend.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PathRule {
     /// The host. Empty matches all hosts, and a leading `*.` matches exactly one label.
@@ -39,7 +39,7 @@ pub struct PathRule {
     pub backend: IngressBackend,
 }
 
-/// How the path of a rule is compared with that of a request.
+/// How a request path is matched.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename = "PathKind")]
 pub enum PathType {
@@ -52,7 +52,7 @@ pub enum PathType {
     ImplementationSpecific,
 }
 
-/// A port of a Service in the namespace of the rule.
+/// A Service port in the Ingress's namespace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IngressBackend {
     /// The namespace and name of the Service.

@@ -34,7 +34,7 @@ pub enum PolicyDirection {
 /// The source or destination of a connection.
 #[derive(Clone, Copy, Debug)]
 pub enum ConnectionEnd<'a> {
-    /// A pod with an address of its own, and the labels of its namespace.
+    /// A pod with its own IP address, and its namespace's labels.
     Pod(&'a Pod, &'a Labels),
     /// An endpoint identified only by its IP address: a node, a host process or an external client.
     Address(&'a str),

@@ -16,7 +16,7 @@ use crate::api::small_core_kinds::ObjectReference;
 use crate::api::validation::{self, FieldError};
 use crate::api::{defaulting, service_defaults, well_known_constants};
 
-/// A stable name and address for changing pods.
+/// Exposes a set of pods under a stable name and address.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Service {
@@ -57,7 +57,7 @@ impl ServiceSpec {
     /// The value of `clusterIP` that makes a Service headless.
     pub const HEADLESS: &'static str = "None";
 
-    /// Whether clients get the pods' own addresses.
+    /// Whether the Service is headless, so that clients connect directly to pod IPs.
     pub fn is_headless(&self) -> bool {
         self.cluster_ip == Self::HEADLESS
     }
@@ -94,7 +94,7 @@ pub struct ServicePort {
     /// The port on the pods. Defaults to `port`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub target_port: Option<IntOrString>,
-    /// The nodes' port; 0 for none.
+    /// The node port, or 0 if unset.
     #[serde(skip_serializing_if = "is_zero")]
     pub node_port: i32,
 }
@@ -113,7 +113,7 @@ pub struct EndpointSlice {
     pub ports: Vec<EndpointPort>,
 }
 
-/// One address behind a Service.
+/// A backend of a Service.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Endpoint {
@@ -139,7 +139,7 @@ pub struct Endpoint {
     pub hints: Hints,
 }
 
-/// Whether an endpoint can be used.
+/// The readiness and termination state of an endpoint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(from = "EndpointConditionsJson")]
 pub struct EndpointConditions {
@@ -160,8 +160,8 @@ struct EndpointConditionsJson {
     terminating: Option<bool>,
 }
 
-/// Source: kubernetes/api:discovery/v1/types.go `EndpointConditions`: unset, `ready` and `serving` mean
-/// true and `terminating` false.
+/// Source: kubernetes/api:discovery/v1/types.go `EndpointConditions`. `ready` and `serving` default to true,
+/// `terminating` to false.
 impl From<EndpointConditionsJson> for EndpointConditions {
     fn from(json: EndpointConditionsJson) -> Self {
         EndpointConditions {
@@ -178,7 +178,7 @@ impl EndpointConditions {
     }
 }
 
-/// One port of a slice.
+/// A port of an EndpointSlice.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EndpointPort {

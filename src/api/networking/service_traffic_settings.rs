@@ -1,4 +1,4 @@
-//! A Service's traffic settings and the load balancer addresses that a cloud assigned.
+//! A Service's traffic policies and load balancer addresses.
 //!
 //! Few Services set these fields, so they are not part of the type and are read from the object's raw JSON.
 //!
@@ -34,12 +34,14 @@ impl Service {
         self.metadata.rest.get("spec")?.get(field)?.as_str()
     }
 
-    /// `externalTrafficPolicy: Local`: connections from outside go to pods of the node they reach.
+    /// Whether `externalTrafficPolicy` is `Local`: external traffic is routed only to pods on the receiving
+    /// node.
     pub fn keeps_outside_local(&self) -> bool {
         self.spec_string("externalTrafficPolicy") == Some("Local")
     }
 
-    /// `internalTrafficPolicy: Local`: connections from a node go to its own pods only.
+    /// Whether `internalTrafficPolicy` is `Local`: internal traffic is routed only to pods on the client's
+    /// node.
     pub fn keeps_inside_local(&self) -> bool {
         self.spec_string("internalTrafficPolicy") == Some("Local")
     }
@@ -143,8 +145,8 @@ impl Service {
         mode.is_some_and(|mode| mode == "Auto" || mode == "auto")
     }
 
-    /// The hints for an endpoint that `trafficDistribution` asks for; `PreferClose` is the older name
-    /// of `PreferSameZone`. `topology-mode: Auto` overrides it.
+    /// Returns an endpoint's hints for `trafficDistribution`. `PreferClose` is the old name of
+    /// `PreferSameZone`. `topology-mode: Auto` takes precedence.
     ///
     /// Source: kubernetes/endpointslice:trafficdist/trafficdist.go.
     pub fn hints_for(&self, endpoint: &Endpoint) -> Hints {

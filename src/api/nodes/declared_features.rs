@@ -1,6 +1,7 @@
 //! Node declared features: the new kubelet features that a node declares and that a pod requires.
 //!
-//! They matter where kubelets are older than the control plane, as in the dump of a cluster during its upgrade.
+//! Declared features matter when kubelets are older than the control plane, as in a cluster dump taken during
+//! an upgrade.
 //!
 //! Simplified: covers only features that are on by default. Kubelet admission and pod resizing ignore them.
 //! Source: kubernetes/component-helpers:nodedeclaredfeatures/features/registry.go, and `InferForScheduling` of each.

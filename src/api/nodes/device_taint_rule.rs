@@ -1,4 +1,4 @@
-//! DeviceTaintRule: keeps claims off some devices, as a taint keeps pods off a node.
+//! DeviceTaintRule: applies a taint to selected devices.
 //!
 //! Source: kubernetes/api:resource/v1/types.go; kubernetes/kubernetes:pkg/apis/resource/validation.
 

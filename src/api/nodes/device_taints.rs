@@ -1,4 +1,4 @@
-//! Device taints: their sources, and the tolerations of claims.
+//! Device taints and tolerations.
 //!
 //! Simplified: taints apply in every version. Upstream applies slice taints since 1.36 and rule taints since
 //! 1.37.
@@ -62,7 +62,7 @@ pub fn taints_of(id: &DeviceId, entry: &Value, rules: &[&Object]) -> Vec<DeviceT
     taints
 }
 
-/// Whether a request with these tolerations can get a device with these taints.
+/// Whether the tolerations allow allocating a device with these taints.
 pub fn can_be_allocated(taints: &[DeviceTaint], tolerations: &[DeviceToleration]) -> bool {
     let mut blocking =
         taints.iter().filter(|taint| ["NoSchedule", NO_EXECUTE].contains(&&*taint.effect));

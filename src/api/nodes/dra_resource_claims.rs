@@ -28,7 +28,7 @@ pub const EXTENDED_CLAIM: Str = arcstr::literal!("resource.kubernetes.io/extende
 
 /// The maximum number of pods that can share a claim.
 /// Source: kubernetes/api:resource/v1/types.go `ResourceClaimReservedForMaxSize`.
-const RESERVED_MAX: usize = 256;
+const MAX_RESERVATIONS: usize = 256;
 
 /// An entry of `spec.resourceClaims` of a pod.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -151,7 +151,7 @@ pub fn reserved_for(claim: &Object) -> Vec<Uid> {
 
 /// Whether a claim can be reserved for another pod.
 pub fn can_be_reserved(claim: &Object) -> bool {
-    reserved_for(claim).len() < RESERVED_MAX
+    reserved_for(claim).len() < MAX_RESERVATIONS
 }
 
 /// Returns a copy of the claim with the given status.

@@ -103,7 +103,7 @@ fn required_selector(affinity: &Arc<Affinity>) -> Option<&NodeSelector> {
     node.required_during_scheduling_ignored_during_execution.as_ref()
 }
 
-/// The terms that are well formed and not empty.
+/// Returns the indexes of the valid, non-empty terms.
 fn usable_terms(selector: &NodeSelector) -> Vec<usize> {
     let terms = selector.node_selector_terms.iter().enumerate();
     terms
@@ -128,7 +128,7 @@ impl NodeSelector {
 }
 
 impl NodeSelectorTerm {
-    /// Whether there is no requirement: such a term matches nothing.
+    /// Whether the term has no requirements. An empty term matches nothing.
     pub fn is_empty(&self) -> bool {
         self.match_expressions.is_empty() && self.match_fields.is_empty()
     }
@@ -163,7 +163,7 @@ impl NodeSelectorTerm {
 }
 
 impl PreferredSchedulingTerm {
-    /// Whether the term can add to a node's score at all.
+    /// Whether the term can contribute to a node's score.
     pub fn counts(&self) -> bool {
         self.weight != 0 && !self.preference.is_empty()
     }
@@ -212,7 +212,7 @@ impl Operator {
 
 /// Validates a requirement and converts it to a selector requirement.
 ///
-/// Errors: the field below `path` that is not well formed.
+/// Errors: a field under `path` is invalid.
 /// Source: k8s.io/component-helpers `nodeSelectorRequirementsAsSelector`.
 pub fn checked_requirement(
     requirement: &LabelRequirement,

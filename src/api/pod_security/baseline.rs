@@ -8,7 +8,7 @@ use crate::api::validation::security_annotations::{APP_ARMOR, SECCOMP_CONTAINER,
 use crate::kernel::OrderedSet;
 
 use super::check_helpers::{
-    CheckedPod, format_containers, format_culprits, join_quoted, list_field, plural,
+    CheckedPod, format_containers, format_violators, join_quoted, list_field, plural,
     security_field, string_field,
 };
 use super::{CheckFailure, NEVER, PodSecurityCheck};
@@ -201,7 +201,7 @@ fn check_selinux(pod: &CheckedPod<'_>) -> CheckFailure {
                 || !string_field(options, "role").is_empty()
         })
     };
-    let culprits = format_culprits(is_forbidden(pod.spec), &pod.containers_where(is_forbidden))?;
+    let culprits = format_violators(is_forbidden(pod.spec), &pod.containers_where(is_forbidden))?;
     let kinds = pod.security_context_values(FIELD).map(|options| string_field(options, "type"));
     let kinds: OrderedSet<&str> = kinds.filter(|kind| !is_allowed(kind)).collect();
     let mut problems = Vec::new();
@@ -264,7 +264,7 @@ fn check_host_process(pod: &CheckedPod<'_>) -> CheckFailure {
         let options = security_field(spec, "windowsOptions");
         options.and_then(|options| options.get("hostProcess")) == Some(&Value::Bool(true))
     };
-    let culprits = format_culprits(is_host(pod.spec), &pod.containers_where(is_host))?;
+    let culprits = format_violators(is_host(pod.spec), &pod.containers_where(is_host))?;
     let detail = format!("{culprits} must not set securityContext.windowsOptions.hostProcess=true");
     Some(("hostProcess", detail))
 }

@@ -71,7 +71,7 @@ impl<'a> CheckedPod<'a> {
         let (names, mut kinds) = self.collect_from_containers(forbidden);
         let pod_kind = forbidden(self.spec);
         kinds.extend(pod_kind);
-        (format_culprits(pod_kind.is_some(), &names), kinds)
+        (format_violators(pod_kind.is_some(), &names), kinds)
     }
 
     /// Returns the message for containers that add capabilities outside `allowed`.
@@ -144,7 +144,7 @@ pub(super) fn format_containers(names: &[&str]) -> Option<String> {
 }
 
 /// Names the offenders, like `pod and container "a"`. Returns `None` if there are none.
-pub(super) fn format_culprits(includes_pod: bool, names: &[&str]) -> Option<String> {
+pub(super) fn format_violators(includes_pod: bool, names: &[&str]) -> Option<String> {
     match (includes_pod, format_containers(names)) {
         (true, Some(containers)) => Some(format!("pod and {containers}")),
         (true, None) => Some("pod".to_owned()),

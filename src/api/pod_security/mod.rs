@@ -1,6 +1,6 @@
-//! The Pod Security Standards: the levels that a namespace can enforce, and a pod's violations.
+//! Checks pods against the Pod Security Standards.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `mod` | the standards by level and version, and a pod's violations |
 //! | `namespace_policy` | a namespace's policy labels, and warnings when they become stricter |

@@ -1,4 +1,4 @@
-//! The policy that a namespace's labels set, and the warnings when it becomes stricter.
+//! Parses a namespace's Pod Security labels and warns about existing pods when the policy becomes stricter.
 //!
 //! Source: kubernetes/pod-security-admission:api/helpers.go, admission/admission.go.
 

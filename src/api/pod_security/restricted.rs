@@ -8,12 +8,12 @@ use serde_json::Value;
 
 use super::baseline::{check_proc_mount_strict, check_seccomp_field};
 use super::check_helpers::{
-    CheckedPod, format_containers, format_culprits, join_quoted, list_field, plural,
+    CheckedPod, format_containers, format_violators, join_quoted, list_field, plural,
     security_field, string_field, string_items,
 };
 use super::{CheckFailure, NEVER, PodSecurityCheck};
 
-/// The volume types that expose nothing of the host.
+/// The volume types that do not expose the host.
 const ALLOWED_VOLUMES: [&str; 9] = [
     "configMap",
     "csi",
@@ -129,7 +129,7 @@ fn check_run_as_non_root(pod: &CheckedPod<'_>) -> CheckFailure {
         return None;
     }
     let is_set_to = |spec, value| security_field(spec, "runAsNonRoot") == Some(&Value::Bool(value));
-    if let Some(culprits) = format_culprits(
+    if let Some(culprits) = format_violators(
         is_set_to(pod.spec, false),
         &pod.containers_where(|spec| is_set_to(spec, false)),
     ) {
@@ -153,7 +153,7 @@ fn check_run_as_user(pod: &CheckedPod<'_>) -> CheckFailure {
     }
     let is_root =
         |spec: &Value| security_field(spec, "runAsUser").and_then(Value::as_i64) == Some(0);
-    let culprits = format_culprits(is_root(pod.spec), &pod.containers_where(is_root))?;
+    let culprits = format_violators(is_root(pod.spec), &pod.containers_where(is_root))?;
     Some(("runAsUser=0", format!("{culprits} must not set runAsUser=0")))
 }
 

@@ -89,7 +89,7 @@ pub struct PodSpec {
     pub containers: Arc<[Container]>,
     /// When containers are restarted.
     pub restart_policy: RestartPolicy,
-    /// Time between SIGTERM and SIGKILL \[s\]. Default: 30.
+    /// Seconds between SIGTERM and SIGKILL. Default: 30.
     pub termination_grace_period_seconds: i64,
     /// The maximum lifetime of the pod in seconds. Unset means no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -97,7 +97,7 @@ pub struct PodSpec {
     /// Labels the node must have.
     #[serde(skip_serializing_if = "Labels::is_empty")]
     pub node_selector: Labels,
-    /// The node; empty until the scheduler binds the pod.
+    /// The assigned node. Empty until the scheduler binds the pod.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub node_name: Str,
     /// Node affinity, pod affinity and pod anti-affinity.
@@ -116,7 +116,7 @@ pub struct PodSpec {
     /// The PriorityClass that determines `priority`.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub priority_class_name: Str,
-    /// Whether the pod uses the node's own address and ports.
+    /// Whether the pod uses the host's network namespace.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub host_network: bool,
     /// The resource overhead of the pod sandbox.
@@ -170,7 +170,7 @@ impl Default for PodSpec {
 }
 
 impl PodSpec {
-    /// The quality-of-service class that follows from requests and limits.
+    /// Computes the QoS class from requests and limits.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/helper/qos/qos.go.
     pub fn qos_class(&self) -> QosClass {
@@ -249,7 +249,7 @@ pub struct Container {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ContainerPort {
-    /// A name that Services may use.
+    /// The port name, which Services can refer to.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub name: Str,
     /// The port number.

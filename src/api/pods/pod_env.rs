@@ -82,7 +82,7 @@ pub struct ResourceFieldSelector {
     pub divisor: Option<crate::api::Quantity>,
 }
 
-/// Every key of a ConfigMap or Secret as environment variables.
+/// Imports all keys of a ConfigMap or Secret as environment variables.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct EnvFromSource {
@@ -97,7 +97,7 @@ pub struct EnvFromSource {
     pub secret_ref: Option<SourceRef>,
 }
 
-/// A whole ConfigMap or Secret in the pod's namespace.
+/// A reference to a ConfigMap or Secret in the pod's namespace.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct SourceRef {

@@ -63,7 +63,7 @@ impl Default for Probe {
     }
 }
 
-/// A command in the container.
+/// Runs a command in the container.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ExecAction {
@@ -102,7 +102,7 @@ pub struct HttpHeader {
     pub value: Str,
 }
 
-/// A connection that is opened and closed.
+/// Checks that a TCP connection can be opened.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct TcpSocketAction {
@@ -113,7 +113,7 @@ pub struct TcpSocketAction {
     pub host: Str,
 }
 
-/// A call of the gRPC health service.
+/// A gRPC health check.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GrpcAction {

@@ -90,10 +90,11 @@ impl Container {
         });
         let policies = policies.and_then(|json| json.as_array());
         policies.into_iter().flatten().any(|policy| {
-            let has = |field: &str, expected: &str| {
+            let field_equals = |field: &str, expected: &str| {
                 policy.get(field).is_some_and(|value| value == expected)
             };
-            has("resourceName", resource) && has("restartPolicy", "RestartContainer")
+            field_equals("resourceName", resource)
+                && field_equals("restartPolicy", "RestartContainer")
         })
     }
 }

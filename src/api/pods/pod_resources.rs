@@ -22,7 +22,7 @@ pub fn add(list: &mut ResourceList, other: &ResourceList) {
     }
 }
 
-/// Raises every amount to at least that of `other`.
+/// Sets each resource to the maximum of both lists.
 fn max_in_place(list: &mut ResourceList, other: &ResourceList) {
     for (name, amount) in other {
         let entry = list.entry(name.clone()).or_insert(*amount);
@@ -76,7 +76,7 @@ impl PodSpec {
         Some(if guaranteed { QosClass::Guaranteed } else { QosClass::Burstable })
     }
 
-    /// The requests of the whole pod.
+    /// Returns the pod's total requests.
     pub fn requests(&self) -> ResourceList {
         let mut sum = self.aggregate_containers(|container| &container.resources.requests);
         // A missing request defaults to the limit.
@@ -88,7 +88,7 @@ impl PodSpec {
         sum
     }
 
-    /// The limits of the whole pod; the overhead counts only where there is a limit.
+    /// Returns the pod's total limits. Overhead is added only to resources that have a limit.
     pub fn limits(&self) -> ResourceList {
         let mut sum = self.aggregate_containers(|container| &container.resources.limits);
         sum.extend(self.pod_level_resources("limits"));
@@ -226,7 +226,7 @@ mod tests {
         }});
         let pod = Object::from_json(Kind::Pod, spec).expect("a pod");
         let requests = pod.pod_spec().expect("a spec").requests();
-        // 200 + 300 + 100 run together; the last init container runs beside the sidecar.
+        // 200 + 300 + 100 run concurrently. The last init container runs alongside the sidecar.
         assert_eq!(requests["cpu"].to_string(), "650m");
     }
 }

@@ -44,7 +44,7 @@ pub struct PodStatus {
     /// A human-readable message.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub message: Str,
-    /// A node that preemption is making room on.
+    /// The node on which other pods are being preempted for this pod.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub nominated_node_name: Str,
     /// The node's address.
@@ -90,7 +90,7 @@ pub struct ContainerStatus {
     pub last_state: ContainerState,
     /// Whether the container is ready.
     pub ready: bool,
-    /// Whether its startup probe (if any) has succeeded.
+    /// Whether the startup probe, if any, has succeeded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub started: Option<bool>,
     /// The number of restarts.

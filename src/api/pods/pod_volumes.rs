@@ -40,10 +40,10 @@ pub struct Volume {
     /// An empty directory that lives as long as the pod.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub empty_dir: Option<Arc<EmptyDirVolumeSource>>,
-    /// Keys of a Secret as files.
+    /// Mounts a Secret's keys as files.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<Arc<SecretVolumeSource>>,
-    /// Keys of a ConfigMap as files.
+    /// Mounts a ConfigMap's keys as files.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub config_map: Option<Arc<ConfigMapVolumeSource>>,
     /// Several sources projected into one directory.
@@ -110,7 +110,7 @@ pub struct EmptyDirVolumeSource {
     pub size_limit: Option<crate::api::Quantity>,
 }
 
-/// Keys of a Secret as files.
+/// A volume populated from a Secret.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct SecretVolumeSource {
@@ -128,7 +128,7 @@ pub struct SecretVolumeSource {
     pub optional: Option<bool>,
 }
 
-/// Keys of a ConfigMap as files.
+/// A volume populated from a ConfigMap.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ConfigMapVolumeSource {
@@ -159,7 +159,7 @@ pub struct KeyToPath {
     pub mode: Option<i32>,
 }
 
-/// Several sources in one directory.
+/// A volume that projects several sources into one directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ProjectedVolumeSource {
@@ -287,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn only_volumes_that_a_container_mounts_are_mounted() {
+    fn mounted_volumes_excludes_unused_volumes() {
         let volume = |name: &str| Volume { name: name.into(), ..Volume::default() };
         let mount = VolumeMount { name: "a".into(), ..VolumeMount::default() };
         let container = Container { volume_mounts: vec![mount], ..Container::default() };

@@ -1,4 +1,4 @@
-//! A pod's references to API objects: a static pod may have none, and a node may read only those.
+//! Finds the API objects that a pod references, for static pod validation and the Node authorizer.
 
 use serde_json::Value;
 

@@ -14,7 +14,7 @@ pub struct Toleration {
     /// The taint key. With `Exists`, an empty key matches all taints.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub key: Str,
-    /// `Equal` (default), `Exists`, and behind a feature gate `Gt` and `Lt`.
+    /// `Equal` (default) or `Exists`. `Gt` and `Lt` require a feature gate.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub operator: Str,
     /// The taint value to match.
@@ -58,7 +58,7 @@ pub struct NodeAffinity {
     /// The selector that a node must match when the pod is scheduled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub required_during_scheduling_ignored_during_execution: Option<NodeSelector>,
-    /// Adds to a node's score.
+    /// Terms that raise the score of matching nodes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub preferred_during_scheduling_ignored_during_execution: Vec<PreferredSchedulingTerm>,
 }
@@ -71,7 +71,7 @@ pub struct NodeSelector {
     pub node_selector_terms: Vec<NodeSelectorTerm>,
 }
 
-/// Requirements that must all hold; a term without any matches nothing.
+/// Requirements that must all match. An empty term matches nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct NodeSelectorTerm {

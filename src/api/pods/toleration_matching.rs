@@ -9,11 +9,10 @@ use crate::api::pod::Toleration;
 pub use crate::aliases::pods_toleration_matching::*;
 
 impl Toleration {
-    /// Whether this toleration covers `taint`.
+    /// Whether this toleration matches `taint`.
     ///
-    /// An empty effect covers every effect, an empty key every key. `Gt` and `Lt` compare whole
-    /// numbers, and cover nothing unless `comparison` is on (feature gate
-    /// `TaintTolerationComparisonOperators`, off by default).
+    /// An empty effect or key is a wildcard. `Gt` and `Lt` compare integers and match only if `comparison` is
+    /// set (feature gate `TaintTolerationComparisonOperators`, off by default).
     /// Source: k8s.io/api/core/v1 `Toleration.ToleratesTaint`.
     pub fn tolerates(&self, taint: &Taint, comparison: bool) -> bool {
         if self.effect.is_some_and(|effect| effect != taint.effect) {
@@ -70,7 +69,7 @@ pub fn merge_tolerations(first: &[Toleration], second: &[Toleration]) -> Vec<Tol
     result
 }
 
-/// Whether one of `tolerations` covers `taint`.
+/// Whether any toleration matches `taint`.
 pub fn is_tolerated(taint: &Taint, tolerations: &[Toleration], comparison: bool) -> bool {
     tolerations.iter().any(|toleration| toleration.tolerates(taint, comparison))
 }

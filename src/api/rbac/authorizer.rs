@@ -1,5 +1,4 @@
-//! RBAC authorization over all roles and bindings of a cluster, naming the binding that allows a
-//! request.
+//! The RBAC authorizer, which finds the binding that allows a request.
 
 use std::sync::{Arc, OnceLock};
 

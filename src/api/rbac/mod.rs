@@ -3,7 +3,7 @@
 //! Roles and bindings are stored as raw JSON and parsed here. The API server authorizes every request with
 //! this module, and `kubectl auth can-i` uses it too.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `mod` | policy rules: matching and coverage |
 //! | `authorizer` | authorization over all roles and bindings |
@@ -82,7 +82,7 @@ pub fn url_covers(rule: &str, path: &str) -> bool {
 }
 
 impl PolicyRule {
-    /// Whether it allows `verb` on `target`.
+    /// Whether the rule allows `verb` on `target`.
     pub fn allows(&self, verb: &str, target: RequestTarget<'_>) -> bool {
         let verbs = contains(&self.verbs, WILDCARD) || contains(&self.verbs, verb);
         verbs
@@ -162,7 +162,7 @@ impl PolicyRule {
 }
 
 impl std::fmt::Display for PolicyRule {
-    /// `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`, as the API server writes it.
+    /// Formats the rule like the API server: `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`.
     /// Source: kubernetes/kubernetes:pkg/apis/rbac/v1/evaluation_helpers.go `CompactString`.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let parts = [

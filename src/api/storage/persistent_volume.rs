@@ -264,10 +264,10 @@ impl PersistentVolume {
     }
 
     fn access_mode_bits(&self) -> u8 {
-        let has = |(index, mode): (usize, &&str)| {
+        let mode_bit = |(index, mode): (usize, &&str)| {
             u8::from(self.spec.access_modes.iter().any(|name| *name == *mode)) << index
         };
-        ACCESS_MODES.iter().enumerate().map(has).sum()
+        ACCESS_MODES.iter().enumerate().map(mode_bit).sum()
     }
 
     fn has_access_modes_for(&self, claim: &PersistentVolumeClaim) -> bool {

@@ -1,5 +1,4 @@
-//! Persistent volume sources: local to a node, on an external server, or a disk that attaches to
-//! one node at a time.
+//! Persistent volume sources: node-local storage, file servers and attachable disks.
 //!
 //! The source determines what happens to the data when a pod moves or a node fails.
 
@@ -62,7 +61,7 @@ pub enum StorageMedium {
     Server(Str),
     /// On a disk that must be attached to the node.
     Disk {
-        /// The driver that attaches it.
+        /// The driver that attaches the disk.
         driver: Str,
         /// The driver's ID for the disk.
         handle: Str,

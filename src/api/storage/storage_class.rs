@@ -56,7 +56,7 @@ pub struct StorageClass {
     /// `Immediate` (default), or `WaitForFirstConsumer` to delay binding until a pod uses the claim.
     #[serde(skip_serializing_if = "Str::is_empty")]
     pub volume_binding_mode: Str,
-    /// Whether volumes may grow.
+    /// Whether volumes can be expanded.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub allow_volume_expansion: bool,
     /// The topologies in which volumes can be provisioned. Default: all.

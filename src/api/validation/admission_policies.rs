@@ -14,8 +14,7 @@ use super::object_meta::{check_dns_subdomain, check_label_key, is_path_segment};
 use super::webhook_configurations::{FAILURE_POLICIES, check_enum};
 use super::{FieldError, indexed_items, str_field};
 
-/// The maximum number of match conditions of a policy or webhook.
-const CONDITIONS_MAX: usize = 64;
+const MAX_MATCH_CONDITIONS: usize = 64;
 
 /// The optional variables that a policy's expressions can use.
 #[derive(Clone, Debug, Default)]
@@ -98,8 +97,8 @@ pub(super) fn check_conditions(
     let env = PolicyEnvironment { variables: None, ..env.clone() };
     let path = format!("{path}.matchConditions");
     let conditions: Vec<_> = indexed_items(parent.get("matchConditions")).collect();
-    if conditions.len() > CONDITIONS_MAX {
-        errors.push(FieldError::too_many(path.clone(), conditions.len(), CONDITIONS_MAX));
+    if conditions.len() > MAX_MATCH_CONDITIONS {
+        errors.push(FieldError::too_many(path.clone(), conditions.len(), MAX_MATCH_CONDITIONS));
     }
     let mut unique = OrderedSet::new();
     for (index, condition) in conditions {

@@ -9,8 +9,6 @@ use super::object_meta::{DNS1035_ERROR, check_dns_subdomain};
 use super::pod::PORT_RANGE;
 use super::{FieldError, str_field};
 
-/// Validates an APIService.
-///
 /// Source: kubernetes/kube-aggregator:pkg/apis/apiregistration/validation/validation.go
 /// `ValidateAPIService`.
 pub(super) fn check_api_service(object: &Unstructured, errors: &mut Vec<FieldError>) {

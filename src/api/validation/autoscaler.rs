@@ -14,8 +14,8 @@ use super::{FieldError, check_non_negative, indexed_items, str_field};
 
 /// The maximum stabilization window and policy period.
 /// Source: as above, `MaxStabilizationWindowSeconds`, `MaxPeriodSeconds`.
-const WINDOW_SECONDS_MAX: i64 = 3600;
-const PERIOD_SECONDS_MAX: i64 = 1800;
+const MAX_WINDOW_SECONDS: i64 = 3600;
+const MAX_PERIOD_SECONDS: i64 = 1800;
 
 /// The metric source fields in validation order, each with its metric type.
 const SOURCES: [(&str, &str); 5] = [
@@ -215,11 +215,12 @@ fn check_metric_target(target: &Value, path: &str, errors: &mut Vec<FieldError>)
 
 /// Checks the required and mutually exclusive target fields of a source.
 fn check_target_values(source: &str, target: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    let has = |field: &str| target.get(field).is_some_and(|value| !value.is_null());
+    let is_set = |field: &str| target.get(field).is_some_and(|value| !value.is_null());
     let mut require = |field: &str, detail: &str| {
         errors.push(FieldError::required(format!("{path}.{field}"), detail));
     };
-    let (value, average, percent) = (has("value"), has("averageValue"), has("averageUtilization"));
+    let (value, average, percent) =
+        (is_set("value"), is_set("averageValue"), is_set("averageUtilization"));
     let conflict = match source {
         "object" if !value && !average => {
             return require("averageValue", "must set either a target value or averageValue");
@@ -250,7 +251,7 @@ fn check_target_values(source: &str, target: &Value, path: &str, errors: &mut Ve
 fn check_rules(rules: &Value, path: &str, errors: &mut Vec<FieldError>) {
     if let Some(window) = rules.get("stabilizationWindowSeconds").and_then(Value::as_i64) {
         let path = format!("{path}.stabilizationWindowSeconds");
-        check_number(window, (0, WINDOW_SECONDS_MAX), path, errors);
+        check_number(window, (0, MAX_WINDOW_SECONDS), path, errors);
     }
     let choice = str_field(rules, "selectPolicy");
     if !["", "Disabled", "Max", "Min"].contains(&choice) {
@@ -270,7 +271,7 @@ fn check_rules(rules: &Value, path: &str, errors: &mut Vec<FieldError>) {
         let number = |field: &str| policy.get(field).and_then(Value::as_i64).unwrap_or(0);
         check_number(number("value"), (1, i64::MAX), at("value"), errors);
         let period = number("periodSeconds");
-        check_number(period, (1, PERIOD_SECONDS_MAX), at("periodSeconds"), errors);
+        check_number(period, (1, MAX_PERIOD_SECONDS), at("periodSeconds"), errors);
     }
     if let Some(tolerance) = quantity(rules, "tolerance").filter(|value| value.nano < 0) {
         let detail = "must be greater than or equal to 0";

@@ -7,8 +7,6 @@ use crate::api::name_syntax::{dns1123_label_errors, dns1123_subdomain_errors};
 
 use super::{FieldError, indexed_items};
 
-/// Validates a CertificateSigningRequest.
-///
 /// Simplified: `spec.request` is not parsed.
 /// Source: kubernetes/kubernetes:pkg/apis/certificates/validation/validation.go.
 pub(super) fn check_certificate_request(object: &Unstructured, errors: &mut Vec<FieldError>) {

@@ -9,8 +9,7 @@ use crate::api::{ConfigMap, Labels, ObjectMeta, Secret};
 
 use super::FieldError;
 
-/// The maximum data size of a ConfigMap or Secret in bytes.
-const SIZE_MAX: usize = 1024 * 1024;
+const MAX_DATA_BYTES: usize = 1024 * 1024;
 const IMMUTABLE_ERROR: &str = "field is immutable when `immutable` is set";
 /// The annotation that names a token Secret's service account.
 const SERVICE_ACCOUNT_NAME: &str = "kubernetes.io/service-account.name";
@@ -40,8 +39,8 @@ pub(crate) fn check_config_map(map: &ConfigMap, errors: &mut Vec<FieldError>) {
         let detail = "duplicate of key present in binaryData";
         errors.push(FieldError::invalid_text(format!("data[{key}]"), key, detail));
     }
-    if total_size(&map.data) + decoded_len(total_size(&map.binary_data)) > SIZE_MAX {
-        errors.push(FieldError::too_long("", SIZE_MAX));
+    if total_size(&map.data) + decoded_len(total_size(&map.binary_data)) > MAX_DATA_BYTES {
+        errors.push(FieldError::too_long("", MAX_DATA_BYTES));
     }
 }
 
@@ -83,12 +82,12 @@ fn check_docker_config(secret: &Secret, key: &str, errors: &mut Vec<FieldError>)
 
 pub(crate) fn check_secret(secret: &Secret, errors: &mut Vec<FieldError>) {
     check_keys(&secret.data, "data", errors);
-    if decoded_len(total_size(&secret.data)) > SIZE_MAX {
-        errors.push(FieldError::too_long("data", SIZE_MAX));
+    if decoded_len(total_size(&secret.data)) > MAX_DATA_BYTES {
+        errors.push(FieldError::too_long("data", MAX_DATA_BYTES));
     }
-    let has = |key: &str| secret.data.get(key).is_some();
+    let has_key = |key: &str| secret.data.get(key).is_some();
     let mut require = |keys: &[&str]| {
-        let missing = keys.iter().filter(|key| !has(key));
+        let missing = keys.iter().filter(|key| !has_key(key));
         errors.extend(missing.map(|key| FieldError::required(format!("data[{key}]"), "")));
     };
     match secret.kind.as_str() {
@@ -107,7 +106,7 @@ pub(crate) fn check_secret(secret: &Secret, errors: &mut Vec<FieldError>) {
             require(&[".dockerconfigjson"]);
             check_docker_config(secret, ".dockerconfigjson", errors);
         }
-        "kubernetes.io/basic-auth" if !has("username") && !has("password") => {
+        "kubernetes.io/basic-auth" if !has_key("username") && !has_key("password") => {
             require(&["username", "password"]);
         }
         "kubernetes.io/service-account-token" => {

@@ -15,10 +15,8 @@ use super::pod_volumes::check_no_backsteps;
 use super::volume_mounts::{check_mount, check_volume_devices};
 use super::{FieldError, indexed_items, str_field};
 
-/// The maximum number of restart rules of a container.
-const RULES_MAX: usize = 20;
-/// The maximum number of exit codes in a restart rule.
-const CODES_MAX: usize = 255;
+const MAX_RESTART_RULES: usize = 20;
+const MAX_EXIT_CODES: usize = 255;
 
 /// Validates the container fields that the `Container` type does not model.
 pub(super) fn check_raw_fields(
@@ -89,9 +87,9 @@ fn check_restart_rules(
         let message = "must specify restartPolicy when restart rules are used";
         errors.push(FieldError::required(format!("{}.restartPolicy", at()), message));
     }
-    if rules.len() > RULES_MAX {
+    if rules.len() > MAX_RESTART_RULES {
         let path = format!("{}.restartPolicyRules", at());
-        errors.push(FieldError::too_many(path, rules.len(), RULES_MAX));
+        errors.push(FieldError::too_many(path, rules.len(), MAX_RESTART_RULES));
     }
     for (index, rule) in rules {
         let path = |field: &str| format!("{}.restartPolicyRules[{index}].{field}", at());
@@ -113,8 +111,8 @@ fn check_restart_rules(
             errors.push(FieldError::not_supported(path, str_field(codes, "operator"), &allowed));
         }
         let count = indexed_items(codes.get("values")).count();
-        if count > CODES_MAX {
-            errors.push(FieldError::too_many(path("exitCodes.values"), count, CODES_MAX));
+        if count > MAX_EXIT_CODES {
+            errors.push(FieldError::too_many(path("exitCodes.values"), count, MAX_EXIT_CODES));
         }
     }
 }

@@ -53,14 +53,12 @@ pub(super) fn check_resources(
     }
 }
 
-/// Validates the pod overhead.
 pub(super) fn check_overhead(amounts: &ResourceList, path: &str, errors: &mut Vec<FieldError>) {
     for (name, amount) in amounts {
         check_resource_quantity(name, amount, &|| format!("{path}[{name}]"), errors);
     }
 }
 
-/// Validates a resource name and its quantity.
 pub(super) fn check_resource_quantity(
     name: &str,
     amount: &Quantity,

@@ -25,12 +25,10 @@ const NAME_LENGTH_MAX: usize = 32;
 const EFFECTS: [&str; 3] = ["NoExecute", "NoSchedule", "None"];
 const ABOVE_ZERO: &str = "must be greater than zero";
 
-/// The field rules of a DeviceClass.
-pub(super) const CLASS: &[RuleRow] =
+pub(super) const CLASS_RULES: &[RuleRow] =
     &[("spec", &[Fields(SELECTORS)]), ("spec.config[]", &[Fields(CONFIGURATION)])];
 
-/// The field rules of a ResourceClaim.
-pub(super) const CLAIM: &[RuleRow] = &[
+pub(super) const CLAIM_RULES: &[RuleRow] = &[
     ("spec.devices.requests", &[AtMost(LIST_MAX), Unique("name")]),
     ("spec.devices.requests[]", &[Custom(check_request)]),
     ("spec.devices.requests[].name", &[REQUIRED, DnsLabel]),
@@ -50,12 +48,10 @@ pub(super) const CLAIM: &[RuleRow] = &[
     ("spec.devices", &[Custom(check_references)]),
 ];
 
-/// The field rules of a ResourceClaimTemplate.
-pub(super) const TEMPLATE: &[RuleRow] =
-    &[("spec.metadata", &[Custom(check_template_object_meta)]), ("spec", &[Fields(CLAIM)])];
+pub(super) const TEMPLATE_RULES: &[RuleRow] =
+    &[("spec.metadata", &[Custom(check_template_object_meta)]), ("spec", &[Fields(CLAIM_RULES)])];
 
-/// The field rules of a ResourceSlice.
-pub(super) const SLICE: &[RuleRow] = &[
+pub(super) const SLICE_RULES: &[RuleRow] = &[
     ("spec.driver", &[Optional, DriverName]),
     ("spec.nodeName", &[Subdomain]),
     ("spec.pool.name", &[Optional, AtMost(253), Custom(check_pool)]),

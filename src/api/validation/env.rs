@@ -185,7 +185,6 @@ fn check_env_from(
     errors.push(FieldError::invalid_text(at(), "", detail));
 }
 
-/// Validates the path of a `fieldRef`.
 pub(super) fn check_field_ref(
     field: &str,
     allowed: &[&str],

@@ -1,4 +1,4 @@
-//! `FieldError`: one validation error at one field.
+//! `FieldError`: a validation error for a single field.
 //!
 //! Source: kubernetes/apimachinery:pkg/util/validation/field/errors.go.
 

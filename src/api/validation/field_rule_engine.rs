@@ -23,7 +23,6 @@ pub(super) enum FieldRule {
     /// The field must not be set.
     Forbidden(&'static str),
     DnsLabel,
-    /// A DNS subdomain.
     Subdomain,
     LabelKey,
     LabelValue,

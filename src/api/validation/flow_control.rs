@@ -35,8 +35,7 @@ const VERBS: [&str; 10] = [
     "watch",
 ];
 
-/// The field rules of a PriorityLevelConfiguration.
-pub(super) const LEVEL: &[RuleRow] =
+pub(super) const PRIORITY_LEVEL_RULES: &[RuleRow] =
     &[("spec.limited", &[Fields(SHARES)]), ("spec.exempt", &[Fields(SHARES)])];
 
 const SHARES: &[RuleRow] = &[
@@ -48,8 +47,7 @@ const SHARES: &[RuleRow] = &[
     ),
 ];
 
-/// The field rules of a FlowSchema.
-pub(super) const SCHEMA: &[RuleRow] = &[
+pub(super) const FLOW_SCHEMA_RULES: &[RuleRow] = &[
     ("spec.priorityLevelConfiguration.name", &[Optional, Subdomain]),
     ("spec.distinguisherMethod.type", &[REQUIRED, OneOf(&["ByNamespace", "ByUser"])]),
     ("spec.rules[]", &[Fields(RULE), Custom(check_has_rules)]),

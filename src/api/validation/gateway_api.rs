@@ -1,4 +1,4 @@
-//! Validates Gateway API objects by the rules that a real API server reads from their CRDs.
+//! Validates Gateway API objects against the rules of their CRDs.
 //!
 //! Simplified: the CRDs' rules are hard-coded here, so they apply regardless of the installed schema. Only
 //! the most common rules for route filters are included.
@@ -168,17 +168,19 @@ fn check_route(route: &Unstructured, errors: &mut Vec<FieldError>) {
         for (position, entry) in indexed_items(rule.get("matches")) {
             check_match(entry, &format!("{path}.matches[{position}]"), errors);
         }
-        let has = |kind: &str| {
+        let count_filters = |kind: &str| {
             indexed_items(rule.get("filters"))
                 .filter(|(_, filter)| str_field(filter, "type") == kind)
                 .count()
         };
-        if has("RequestRedirect") > 0 && indexed_items(rule.get("backendRefs")).next().is_some() {
+        if count_filters("RequestRedirect") > 0
+            && indexed_items(rule.get("backendRefs")).next().is_some()
+        {
             let detail = "RequestRedirect filter must not be used together with backendRefs";
             errors.push(rule_violation(&path, "object", detail));
         }
         for kind in ["RequestHeaderModifier", "ResponseHeaderModifier", "RequestRedirect"] {
-            if has(kind) > 1 {
+            if count_filters(kind) > 1 {
                 let detail = format!("{kind} filter cannot be repeated");
                 errors.push(rule_violation(format!("{path}.filters"), "array", &detail));
             }

@@ -114,7 +114,7 @@ fn check_indexed(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
         let detail = "when completion mode is Indexed";
         return errors.push(FieldError::required(format!("{path}.completions"), detail));
     };
-    let mut at_most = |field: &str, value: Option<i32>, max: i32, detail: &str| {
+    let mut check_max = |field: &str, value: Option<i32>, max: i32, detail: &str| {
         if let Some(value) = value.filter(|value| *value > max) {
             let detail = format!("must be less than or equal to {detail}");
             errors.push(FieldError::invalid(format!("{path}.{field}"), value.to_string(), &detail));
@@ -122,15 +122,15 @@ fn check_indexed(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
     };
     let (pods, failed) = (spec.parallelism, spec.max_failed_indexes);
     let detail = format!("{INDEXED_MAX} when completion mode is Indexed");
-    at_most("parallelism", pods, INDEXED_MAX, &detail);
-    at_most("maxFailedIndexes", failed, completions, "completions");
-    at_most("maxFailedIndexes", failed, INDEXED_MAX, &INDEXED_MAX.to_string());
+    check_max("parallelism", pods, INDEXED_MAX, &detail);
+    check_max("maxFailedIndexes", failed, completions, "completions");
+    check_max("maxFailedIndexes", failed, INDEXED_MAX, &INDEXED_MAX.to_string());
     if completions > COMPLETIONS_SOFT_LIMIT && spec.backoff_limit_per_index.is_some() {
         let detail = format!(
             "{HIGH_COMPLETIONS_MAX} when completions are above {COMPLETIONS_SOFT_LIMIT} and used with backoff limit per index"
         );
-        at_most("parallelism", pods, HIGH_COMPLETIONS_MAX, &detail);
-        at_most("maxFailedIndexes", failed, HIGH_COMPLETIONS_MAX, &detail);
+        check_max("parallelism", pods, HIGH_COMPLETIONS_MAX, &detail);
+        check_max("maxFailedIndexes", failed, HIGH_COMPLETIONS_MAX, &detail);
         if failed.is_none() {
             let detail =
                 format!("must be specified when completions is above {COMPLETIONS_SOFT_LIMIT}");

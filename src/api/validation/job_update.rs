@@ -83,7 +83,7 @@ fn allows_template_changes(job: &Job) -> bool {
     job.spec.suspend && is_stopped && status.active == 0
 }
 
-/// The stored containers with the new resources.
+/// Returns the stored containers with their resources taken from `new`.
 fn with_resources(new: &[Container], stored: &[Container]) -> Arc<[Container]> {
     let mut containers = stored.to_vec();
     if new.len() == containers.len() {

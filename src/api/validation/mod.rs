@@ -5,12 +5,12 @@
 //!
 //! Messages are built only on failure, so validating a valid pod does not allocate.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `field_error` | one error at one field |
+//! | `field_error` | the validation error type |
 //! | `field_rule_engine` `field_rules_by_kind` | table-driven rules for single fields; the tables of each kind |
 //! | `object_meta` | names, labels, annotations, finalizers |
-//! | `selector` | selectors of labels and of nodes |
+//! | `selector` | label selectors and node selectors |
 //! | `pod` | pod specs, containers, probes, tolerations |
 //! | `affinity` `container_resources` `security_context` | parts of a pod |
 //! | `container_fields` `container_handlers` `probe_targets` `host_ports` `env` `volume_mounts` | container fields |
@@ -19,9 +19,9 @@
 //! | `windows_pods` | Windows pods |
 //! | `pod_resize` | in-place pod resize |
 //! | `pod_cross_field` | consistency across a pod's fields |
-//! | `workloads` `autoscaler` | Deployment, ReplicaSet; what all workloads share; HorizontalPodAutoscaler |
-//! | `job` `job_policy` `job_update` | Jobs, also of CronJobs; their policies; updates |
-//! | `service` `service_traffic_policy` | Service, EndpointSlice; its traffic |
+//! | `workloads` `autoscaler` | Deployment, ReplicaSet and common workload fields; HorizontalPodAutoscaler |
+//! | `job` `job_policy` `job_update` | Jobs and Job templates; Job policies; Job updates |
+//! | `service` `service_traffic_policy` | Service, EndpointSlice; traffic policies |
 //! | `endpoints` `ingress` `network_policy` | Endpoints; Ingress, NetworkPolicy |
 //! | `ip_addresses` | IP addresses and CIDRs |
 //! | `persistent_storage` | PersistentVolume, PersistentVolumeClaim |

@@ -81,8 +81,6 @@ pub(super) fn check(object: &Object, errors: &mut Vec<FieldError>) {
     }
 }
 
-/// Validates the finalizer names.
-///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateKubeFinalizerName`,
 /// pkg/apis/core/helper/helpers.go `standardFinalizers`.
 fn check_finalizers(meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
@@ -104,7 +102,7 @@ pub(crate) fn check_finalizer(
     }
 }
 
-/// Checks the metadata of a changed object.
+/// Validates a metadata update.
 pub(super) fn check_update(meta: &ObjectMeta, stored: &ObjectMeta, errors: &mut Vec<FieldError>) {
     check_common(meta, errors);
     if stored.is_terminating() {
@@ -187,8 +185,8 @@ fn check_common(meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
     for finalizer in &meta.finalizers {
         check_label_key(finalizer, "metadata.finalizers", errors);
     }
-    let has = |name: &str| meta.finalizers.iter().any(|finalizer| finalizer == name);
-    if has("orphan") && has("foregroundDeletion") {
+    let has_finalizer = |name: &str| meta.finalizers.iter().any(|finalizer| finalizer == name);
+    if has_finalizer("orphan") && has_finalizer("foregroundDeletion") {
         let detail = "finalizer orphan and foregroundDeletion cannot be both set";
         errors.push(FieldError::invalid_json("metadata.finalizers", &meta.finalizers, detail));
     }
@@ -267,7 +265,6 @@ pub(super) fn check_label_value(value: &str, path: &str, errors: &mut Vec<FieldE
     }
 }
 
-/// Checks keys and values of labels.
 pub(super) fn check_labels(labels: &Labels, path: &str, errors: &mut Vec<FieldError>) {
     for (key, value) in labels.iter() {
         check_label_key(key, path, errors);
@@ -275,7 +272,7 @@ pub(super) fn check_labels(labels: &Labels, path: &str, errors: &mut Vec<FieldEr
     }
 }
 
-/// Checks the keys of annotations, and their size.
+/// Validates annotation keys and the total size.
 pub(super) fn check_annotations(annotations: &Labels, path: &str, errors: &mut Vec<FieldError>) {
     let mut size = 0;
     for (key, value) in annotations.iter() {

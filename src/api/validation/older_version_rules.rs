@@ -1,5 +1,4 @@
-//! Validation of older Kubernetes versions: the values that they also reject, and the disabled
-//! fields that they silently drop.
+//! Validation for older Kubernetes versions, which have stricter rules and silently drop disabled fields.
 //!
 //! Each kind's own validation follows the newest version. Rules that were later relaxed, and kinds and fields
 //! that were added later, are handled here by feature gate.
@@ -24,11 +23,11 @@ pub struct ValidationGates {
     pub relaxed_service_names: bool,
     /// `HPAScaleToZero`: an autoscaler can scale to zero replicas.
     pub scale_to_zero: bool,
-    /// `HPAConfigurableTolerance`: an autoscaler may have a tolerance of its own.
+    /// `HPAConfigurableTolerance`: an autoscaler can set its own tolerance.
     pub own_tolerance: bool,
     /// `PodLevelResources`: a pod can set pod-level resources.
     pub pod_level_resources: bool,
-    /// `ContainerRestartRules`: a container may have a restart policy and rules of its own.
+    /// `ContainerRestartRules`: a container can set its own restart policy and rules.
     pub restart_rules: bool,
     /// `RestartAllContainersOnContainerExits`: a restart rule can restart all containers.
     pub restart_all: bool,
@@ -45,20 +44,20 @@ pub struct ValidationGates {
 }
 
 impl ValidationGates {
-    /// Sets all gates to `on`.
-    pub const fn all(on: bool) -> ValidationGates {
+    /// Enables or disables all gates.
+    pub const fn all(enabled: bool) -> ValidationGates {
         ValidationGates {
-            relaxed_service_names: on,
-            scale_to_zero: on,
-            own_tolerance: on,
-            pod_level_resources: on,
-            restart_rules: on,
-            restart_all: on,
-            device_claims: on,
-            attributes_classes: on,
-            mutating_policies: on,
-            trust_bundles: on,
-            pod_certificates: on,
+            relaxed_service_names: enabled,
+            scale_to_zero: enabled,
+            own_tolerance: enabled,
+            pod_level_resources: enabled,
+            restart_rules: enabled,
+            restart_all: enabled,
+            device_claims: enabled,
+            attributes_classes: enabled,
+            mutating_policies: enabled,
+            trust_bundles: enabled,
+            pod_certificates: enabled,
         }
     }
 

@@ -17,7 +17,6 @@ use super::vendor_volume_sources::check_vendor_source;
 use super::{FieldError, str_field};
 
 const MODES: [&str; 4] = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
-/// Fields of a volume beside its source.
 const NON_SOURCE_FIELDS: [&str; 9] = [
     "accessModes",
     "capacity",

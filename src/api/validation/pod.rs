@@ -36,7 +36,7 @@ pub(super) const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
 pub(super) const PORT_RANGE: &str = "must be between 1 and 65535, inclusive";
 /// The annotation that marks the mirror pod of a static pod.
 pub(super) const MIRROR: &str = "kubernetes.io/config.mirror";
-/// Pods that cost less are deleted first.
+/// Pods with a lower deletion cost are deleted first.
 const DELETION_COST: &str = "controller.kubernetes.io/pod-deletion-cost";
 
 pub(crate) fn check(pod: &Pod, errors: &mut Vec<FieldError>) {

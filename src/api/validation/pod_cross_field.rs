@@ -1,4 +1,4 @@
-//! Validates a pod across its fields: containers against volumes, host ports and probes.
+//! Cross-field validation of a pod's volumes, mounts, host ports and probes.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidateVolumes`
 //! `ValidateVolumeMounts` `validateHostNetwork` `validateInitContainers` `validateHandler`.

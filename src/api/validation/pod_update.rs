@@ -1,5 +1,5 @@
-//! Validates pod updates: images and a few other fields may change, and more while the pod has
-//! scheduling gates.
+//! Validates pod updates. Only images and a few other fields are mutable, plus node selection while the pod
+//! has scheduling gates.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidatePodUpdate`
 //! `ValidatePodSpecificAnnotationUpdates` `validateNodeAffinityMutation`.
@@ -181,7 +181,7 @@ pub(super) fn same_pod_affinity(new: Option<&Affinity>, old: Option<&Affinity>) 
         && new.and_then(anti_affinity) == old.and_then(anti_affinity)
 }
 
-/// The stored containers with the new images.
+/// Returns the stored containers with their images taken from `new`.
 fn with_images(new: &[Container], stored: &[Container]) -> Arc<[Container]> {
     let pairs = stored.iter().zip(new);
     pairs.map(|(old, new)| Container { image: new.image.clone(), ..old.clone() }).collect()

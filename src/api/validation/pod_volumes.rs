@@ -1,4 +1,4 @@
-//! Validates a pod's volumes: exactly one source each, with its required fields.
+//! Validates that each pod volume has exactly one source and its required fields.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateVolumeSource` and
 //! what it calls.
@@ -20,14 +20,11 @@ use super::{FieldError, indexed_items, str_field};
 
 const MULTIPLE_VOLUME_TYPES: &str = "may not specify more than 1 volume type";
 const INVALID_FILE_MODE: &str = "must be a number between 0 and 0777 (octal), both inclusive";
-/// The minimum lifetime of a token, in seconds.
-const TOKEN_SECONDS_MIN: i64 = 600;
-/// The minimum lifetime of a certificate, in seconds.
-const CERTIFICATE_SECONDS_MIN: i64 = 3_600;
+const MIN_TOKEN_LIFETIME_SECS: i64 = 600;
+const MIN_CERT_LIFETIME_SECS: i64 = 3_600;
 const KEY_TYPES: [&str; 6] =
     ["RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"];
-/// The maximum lifetime of a token, in seconds.
-const TOKEN_SECONDS_MAX: i64 = 1 << 32;
+const MAX_TOKEN_LIFETIME_SECS: i64 = 1 << 32;
 
 /// Validates a volume. `untyped` holds the fields that `Volume` does not model.
 pub(super) fn check_volume(
@@ -151,10 +148,10 @@ fn check_projected(
 
 fn check_token_expiration(seconds: Option<i64>, path: &str, errors: &mut Vec<FieldError>) {
     let detail = match seconds {
-        Some(seconds) if seconds < TOKEN_SECONDS_MIN => {
+        Some(seconds) if seconds < MIN_TOKEN_LIFETIME_SECS => {
             "may not specify a duration less than 10 minutes"
         }
-        Some(seconds) if seconds > TOKEN_SECONDS_MAX => {
+        Some(seconds) if seconds > MAX_TOKEN_LIFETIME_SECS => {
             "may not specify a duration larger than 2^32 seconds"
         }
         _ => return,
@@ -176,7 +173,7 @@ fn check_certificate<'a>(
         errors.push(FieldError::not_supported(at("keyType"), kind, &supported));
     }
     let seconds = certificate.get("maxExpirationSeconds").and_then(Value::as_i64);
-    if let Some(seconds) = seconds.filter(|seconds| *seconds < CERTIFICATE_SECONDS_MIN) {
+    if let Some(seconds) = seconds.filter(|seconds| *seconds < MIN_CERT_LIFETIME_SECS) {
         let detail = "if provided, maxExpirationSeconds must be >= 3600";
         errors.push(FieldError::invalid(at("maxExpirationSeconds"), seconds.to_string(), detail));
     }

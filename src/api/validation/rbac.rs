@@ -27,28 +27,28 @@ pub(super) fn check_role(role: &Unstructured, errors: &mut Vec<FieldError>) {
 
 fn check_policy_rule(rule: &Value, namespaced: bool, path: &str, errors: &mut Vec<FieldError>) {
     let path = |field: &str| format!("{path}.{field}");
-    let has = |field: &str| indexed_items(rule.get(field)).next().is_some();
-    if !has("verbs") {
+    let has_items = |field: &str| indexed_items(rule.get(field)).next().is_some();
+    if !has_items("verbs") {
         let detail = "verbs must contain at least one value";
         errors.push(FieldError::required(path("verbs"), detail));
     }
-    if has("nonResourceURLs") {
+    if has_items("nonResourceURLs") {
         let value = rule["nonResourceURLs"].to_string();
         if namespaced {
             let detail = "namespaced rules cannot apply to non-resource URLs";
             errors.push(FieldError::invalid(path("nonResourceURLs"), value.clone(), detail));
         }
-        if ["apiGroups", "resources", "resourceNames"].into_iter().any(has) {
+        if ["apiGroups", "resources", "resourceNames"].into_iter().any(has_items) {
             let detail = "rules cannot apply to both regular resources and non-resource URLs";
             errors.push(FieldError::invalid(path("nonResourceURLs"), value, detail));
         }
         return;
     }
-    if !has("apiGroups") {
+    if !has_items("apiGroups") {
         let detail = "resource rules must supply at least one api group";
         errors.push(FieldError::required(path("apiGroups"), detail));
     }
-    if !has("resources") {
+    if !has_items("resources") {
         let detail = "resource rules must supply at least one resource";
         errors.push(FieldError::required(path("resources"), detail));
     }

@@ -8,8 +8,6 @@ use crate::api::name_syntax::is_dns1123_label;
 use super::FieldError;
 use super::object_meta::check_dns_label;
 
-/// Validates a RuntimeClass.
-///
 /// Source: kubernetes/kubernetes:pkg/apis/node/validation/validation.go `ValidateRuntimeClass`.
 pub(super) fn check_runtime_class(object: &Unstructured, errors: &mut Vec<FieldError>) {
     let handler = object.at("/handler").and_then(Value::as_str).unwrap_or("");

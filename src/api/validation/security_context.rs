@@ -49,16 +49,16 @@ pub(super) fn check_security_contexts(spec: &PodSpec, path: &str, errors: &mut V
 
 /// A container that is privileged or has `CAP_SYS_ADMIN` cannot disable privilege escalation.
 fn check_privilege_escalation(context: Option<&Value>, path: &str, errors: &mut Vec<FieldError>) {
-    let is = |field: &str, value: bool| {
+    let field_equals = |field: &str, value: bool| {
         context.and_then(|context| context.get(field)) == Some(&value.into())
     };
-    if is("privileged", true) && is("allowPrivilegeEscalation", false) {
+    if field_equals("privileged", true) && field_equals("allowPrivilegeEscalation", false) {
         let detail = "cannot set `allowPrivilegeEscalation` to false and `privileged` to true";
         errors.push(FieldError::invalid(path, "", detail));
     }
     let added = context.and_then(|context| context.pointer("/capabilities/add"));
     let is_admin = indexed_items(added).any(|(_, capability)| capability == "CAP_SYS_ADMIN");
-    if is_admin && is("allowPrivilegeEscalation", false) {
+    if is_admin && field_equals("allowPrivilegeEscalation", false) {
         let detail =
             "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN";
         errors.push(FieldError::invalid(path, "", detail));

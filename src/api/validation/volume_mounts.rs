@@ -11,8 +11,7 @@ use crate::api::{Container, PodSpec};
 use super::pod_volumes::check_descending_path;
 use super::{FieldError, indexed_items, str_field};
 
-/// The mount propagation modes.
-const PROPAGATIONS: [&str; 3] = ["Bidirectional", "HostToContainer", "None"];
+const PROPAGATION_MODES: [&str; 3] = ["Bidirectional", "HostToContainer", "None"];
 
 /// Validates a volume mount. Upstream omits the mount's index from most error paths.
 pub(super) fn check_mount(
@@ -36,9 +35,9 @@ pub(super) fn check_mount(
     }
     let is_privileged =
         raw.pointer("/securityContext/privileged").and_then(Value::as_bool) == Some(true);
-    if mount.get("mountPropagation").is_some() && !PROPAGATIONS.contains(&propagation) {
+    if mount.get("mountPropagation").is_some() && !PROPAGATION_MODES.contains(&propagation) {
         let path = path("mountPropagation");
-        errors.push(FieldError::not_supported(path, propagation, &PROPAGATIONS));
+        errors.push(FieldError::not_supported(path, propagation, &PROPAGATION_MODES));
     } else if propagation == "Bidirectional" && !is_privileged {
         let message = "Bidirectional mount propagation is available only to privileged containers";
         errors.push(FieldError::forbidden(path("mountPropagation"), message));

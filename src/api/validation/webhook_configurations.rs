@@ -123,7 +123,7 @@ const RESERVED_SUFFIX: &str = ".static.k8s.io";
 
 /// Checks the name of a new webhook configuration or admission policy.
 ///
-/// Simplified: before 1.37 the API server only warned of such a name.
+/// Simplified: before 1.37, a reserved name only caused a warning.
 /// Source: kubernetes/kubernetes:pkg/apis/admissionregistration/validation/static_suffix.go
 /// `ValidateStaticSuffix`, pkg/features/kube_features.go `ManifestBasedAdmissionControlConfig`.
 pub(super) fn check_reserved_name(object: &Object, errors: &mut Vec<FieldError>) {

@@ -1,4 +1,4 @@
-//! Validates Windows pods: the fields that only they may set, and those that they may not.
+//! Validates the Windows-only and Linux-only fields of a pod.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateOS` `validateLinux`
 //! `validateWindows` `validateWindowsSecurityContextOptions` `validateWindowsHostProcessPod`.

@@ -1,4 +1,4 @@
-//! `drain-all`: where a node-by-node upgrade gets stuck, on which budget, and how long it takes.
+//! `drain-all`: how long a node-by-node upgrade takes, and which node and PodDisruptionBudget block it.
 
 use std::sync::Arc;
 
@@ -60,7 +60,7 @@ fn ask(study: &Study, _: &[String]) -> Result<Vec<QuestionAnswer>, AskError> {
     answer_experiments(study, &upgrades, study.seed_count(3))
 }
 
-/// The oldest pool, if a later one with nodes of the same size and taints seems to be its successor.
+/// Returns the oldest node pool if a newer pool with the same node size and taints appears to replace it.
 fn find_replaced_pool(study: &Study) -> Option<Selector> {
     let workers = || study.nodes().filter(|node| is_ready(node) && !is_control_plane(node));
     let created = |node: &&Arc<Node>| node.metadata.creation_timestamp;

@@ -25,7 +25,7 @@ use crate::texts::ask::{AnswerNoteText, AnswerSummaryText, AssumptionText, Probl
 pub(super) struct StuckDrain {
     pub(super) node: Str,
     pub(super) started_at: SimTime,
-    /// kubectl's error, if it gave up.
+    /// kubectl's error, if the drain failed.
     error: Option<Str>,
 }
 
@@ -64,7 +64,7 @@ pub(super) fn drain(
     })
 }
 
-/// The pods that a drain of the node has to remove.
+/// The pods that draining the node must evict.
 pub(super) fn evictable_pods<'m>(node: &Str, model: &'m CommittedState) -> Vec<&'m Pod> {
     model.pods_on(node).filter(|pod| !is_daemon(pod) && !pod.is_terminal()).collect()
 }
@@ -196,7 +196,7 @@ fn explain_stuck_drain(
             trial.watch.serving_count(&workload.owner) < workload.required_pods(model);
         let shortage = shortage::diagnose(trial, workload, lang)
             .filter(|_| status.current_healthy < status.expected_pods);
-        // A looser budget would take the only pod down.
+        // Relaxing the budget would allow evicting the only pod.
         let scale_up = (workload.desired == 1
             && matches!(budget.spec.min_available, Some(IntOrString::Int(1))))
         .then(|| scale_remedy(workload, 2, model))

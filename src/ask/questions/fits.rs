@@ -59,7 +59,7 @@ fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskEr
         note: String::new(),
     };
     let steps = study.inputs.manifests.iter().map(step).collect();
-    // Without an expectation the plan would have the caveats of another kind of verdict.
+    // Add an expectation, because a plan without one gets the caveats for a different verdict type.
     let expect = vec!["eventually(that: leader(etcd))".to_owned()];
     let plan = study.plan(&ScenarioScript { steps, expect, ..study.base.clone() })?;
     let objects: Vec<Object> = plan.steps.iter().flat_map(|step| step.objects.clone()).collect();
@@ -335,7 +335,7 @@ fn preemption_rows(trial: &AskTrial, lang: Lang) -> impl Iterator<Item = Workloa
     })
 }
 
-/// The spec of a workload that lacked pods in the dump.
+/// Returns the workload's spec if it was already missing pods in the dump.
 fn spec_if_impaired(trial: &AskTrial, workload: &SurveyedWorkload) -> Option<Value> {
     trial.survey.workloads.get(&workload.owner)?.impaired?;
     trial.model().get(workload.owner.0, &workload.owner.1)?.to_json().get("spec").cloned()

@@ -50,7 +50,7 @@ struct WorkloadFootprint {
 /// A static estimate of the risk of losing a node. Greater is riskier.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct NodeLossRisk {
-    /// Workloads that serve from this node only.
+    /// The number of workloads whose serving pods are all on this node.
     sole_host_count: usize,
     is_control_plane: bool,
     /// Whether the replacement for one of the node's pods could preempt another pod.

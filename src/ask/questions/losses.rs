@@ -1,4 +1,4 @@
-//! The experiment of `lose-node` and `lose-zone`: nodes lose power and do not come back.
+//! Simulates a permanent node power failure, for `lose-node` and `lose-zone`.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The questions: one file each. To add one, write its file and add a line to [`QUESTIONS`].
+//! The question registry. To add a question, create its module and add it to [`QUESTIONS`].
 //!
 //! `losses` and `drains` contain code that several questions share.
 
@@ -35,7 +35,7 @@ pub struct QuestionSpec {
     /// The argument names in the Turkish help. Brackets mark an optional argument.
     pub arguments: &'static [&'static str],
     pub about: AskQuestionText,
-    /// The options that only some questions take.
+    /// The question-specific options.
     pub options: &'static [&'static str],
     /// Whether "no" indicates a risk and so affects the exit code of the full report.
     pub failure_is_risk: bool,

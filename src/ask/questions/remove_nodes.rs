@@ -50,7 +50,7 @@ const SCALE_DOWN_OPT_OUTS: [(&str, &str); 3] = [
 const MIN_BATCH_SIZE: usize = 6;
 
 struct NodeRemoval {
-    /// The candidates, the emptiest first.
+    /// The candidate nodes, least utilized first.
     nodes: Vec<Str>,
 }
 
@@ -147,7 +147,7 @@ fn try_drain(
     Ok((fork, stuck, succeeded))
 }
 
-/// Whether a workload that cannot move would lose its last pod with this node.
+/// Whether the node hosts the last pod of a workload that cannot be rescheduled.
 fn hosts_last_pod(node: &Str, removed: &[Str], trial: &AskTrial) -> bool {
     let is_removed = |other: &Str| other == node || removed.contains(other);
     trial
@@ -188,7 +188,7 @@ fn remove_batch(
 }
 
 impl NodeRemoval {
-    /// The first candidates whose pods fit, by their requests, on the nodes that are tried last.
+    /// Returns the leading candidates whose pods' requests fit on the last candidates.
     fn likely_removable(&self, trial: &AskTrial) -> Vec<Str> {
         let model = trial.model();
         let spare = |node| (node, MilliResources::free_on(node, model, |_| true));

@@ -1,4 +1,4 @@
-//! `rollout NAME`: whether a rolling update finishes, and whether requests are lost on the way.
+//! `rollout NAME`: whether a rolling update completes without losing requests.
 
 use crate::api::{IntOrString, Kind, Object, Pod};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
@@ -119,7 +119,7 @@ impl RolloutExperiment {
                 ),
             ),
         ];
-        // A pod that is preempted for the new ones may be the last of its workload.
+        // The new pods may preempt another workload's last pod.
         for other in trial.survey.evaluated() {
             let note = localize!(lang, AnswerNoteText::KeepsServing, object = other.name());
             let expectation = trial.expectation("always", &other.any_ready_predicate(), &note);

@@ -1,4 +1,4 @@
-//! `spike NAME FACTOR`: whether the autoscalers cope with more load, and what stops them.
+//! `spike NAME FACTOR`: checks whether the autoscalers handle a load increase, and what limits them.
 //!
 //! A dump shows how far the autoscaler's metric is from its target, but not the traffic that causes it. So
 //! the scenario substitutes a single metric: the load, as a percentage of one pod's target.

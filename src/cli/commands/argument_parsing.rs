@@ -5,17 +5,16 @@ use clap::ArgMatches;
 use crate::texts::Lang;
 
 use crate::cli::commands::usage_errors::report_clap_error;
-use crate::cli::commands::{SubcommandSpec, VERBS, command_tree};
+use crate::cli::commands::{SUBCOMMANDS, SubcommandSpec, command_tree};
 use crate::cli::environment::env_var;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{Colour, OutputOptions};
 use crate::cli::shared_options::{is_set, text};
 
 pub(crate) struct ParsedCommandLine {
-    /// The folders of `--catalog`.
+    /// The `--catalog` directories.
     pub(crate) catalog: Vec<String>,
-    /// The command to run.
-    pub(crate) verb: &'static SubcommandSpec,
+    pub(crate) command: &'static SubcommandSpec,
     /// The command's arguments.
     pub(crate) matches: ArgMatches,
     pub(crate) output: OutputOptions,
@@ -40,10 +39,10 @@ pub(crate) fn parse_command_line(
         None if is_interactive(&matches) => ("dashboard", &matches),
         None => ("run", &matches),
     };
-    let verb = VERBS.iter().find(|verb| verb.name == name).ok_or(CliExit::Usage)?;
+    let command = SUBCOMMANDS.iter().find(|command| command.name == name).ok_or(CliExit::Usage)?;
     let course = text(sub_matches, "course").or_else(|| text(&matches, "course"));
     Ok(ParsedCommandLine {
-        verb,
+        command,
         matches: sub_matches.clone(),
         output: output_options(sub_matches),
         catalog: crate::cli::catalog_option::folders(&matches),
@@ -88,7 +87,7 @@ mod tests {
         let parsed = parse_command_line(&args("prova denetle a.ron --duz --renk asla"), Lang::En)
             .expect("valid");
         assert_eq!(
-            (parsed.verb.name, parsed.output.plain, parsed.output.colour),
+            (parsed.command.name, parsed.output.plain, parsed.output.colour),
             ("check", true, Colour::Never)
         );
     }

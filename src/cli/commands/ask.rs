@@ -194,7 +194,7 @@ fn progress_bar(screen: &CliScreen) -> ProgressBar {
     bar
 }
 
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 fn ask(args: &AskArgs, screen: &mut CliScreen) -> Result<AskReport, CliExit> {
     let LoadedAskInputs { dump, inputs, remarks, sources } = load_inputs(args, screen)?;
     let saver = args

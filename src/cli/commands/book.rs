@@ -25,7 +25,7 @@ pub(super) const VERB: SubcommandSpec =
 
 struct BookArgs {
     task: BookTask,
-    /// The pages to check; all when it is empty.
+    /// The pages to check. Empty means all.
     only: Vec<String>,
     /// Whether the output of the kubectl blocks is printed.
     outputs: bool,

@@ -25,7 +25,7 @@ const CHECKOUT_ENGINE: &str = "target/web-engine";
 
 /// A site to be written.
 pub(super) struct Site {
-    /// The folder, as the user named it.
+    /// The directory as given on the command line.
     name: String,
     /// The absolute path without symbolic links. mdBook would resolve a relative path against the book.
     folder: PathBuf,
@@ -50,7 +50,7 @@ impl Site {
         Ok(site)
     }
 
-    /// Invariant: a build removes only what a build wrote.
+    /// Invariant: a build removes only files that an earlier build wrote.
     fn check_folder(&self, lang: Lang) -> Result<(), String> {
         let Site { name, folder, .. } = self;
         // Earlier versions kept no list of their files, and wrote to this folder only.
@@ -135,8 +135,8 @@ impl Site {
     }
 }
 
-/// An absolute path without `..` and symbolic links, even if parts of it do not exist yet.
-/// Otherwise `new/../docs` would pass for a new folder, and be `docs` once `new` is created.
+/// Returns an absolute path without `..` or symbolic links, even if parts of it do not exist yet. Otherwise
+/// `new/../docs` would look like a new directory but resolve to `docs` once `new` exists.
 fn normalized(path: &Path) -> PathBuf {
     path.components().fold(PathBuf::new(), |mut result, part| {
         if part == Component::ParentDir {
@@ -154,7 +154,7 @@ fn report_error(error: &str, screen: &mut CliScreen) -> CliExit {
     CliExit::Io
 }
 
-/// The engine of `--engine`, else that of the checkout, else the embedded one.
+/// Finds the engine: `--engine` first, then the checkout's, then the embedded one.
 fn find_engine(explicit: Option<&str>, lang: Lang) -> Result<Option<WebEngine>, String> {
     let is_built_here = super::book::is_checkout() && Path::new(CHECKOUT_ENGINE).exists();
     let folder = explicit.or(is_built_here.then_some(CHECKOUT_ENGINE));

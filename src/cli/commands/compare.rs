@@ -29,7 +29,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "compare", alias: "karsilastir", define, run };
 
 struct CompareArgs {
-    /// Exactly two.
+    /// The two scenario files.
     files: Vec<String>,
     overrides: Overrides,
     json: bool,

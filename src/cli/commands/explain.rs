@@ -66,7 +66,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 
 const LABEL_WIDTH: usize = 14;
 
-/// Explains a code or an object.
+/// Explains a diagnostic code or an object.
 fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
     if is_diagnostic_code(&args.subject) && args.object.is_none() {
         return print_diagnostic_page(&args.subject, screen);
@@ -337,7 +337,7 @@ fn informative_causes<'a>(
     causes: &'a [CausalLink],
     observation: &Observation,
 ) -> Vec<&'a CausalLink> {
-    let mut shown = Vec::new();
+    let mut seen_objects = Vec::new();
     let is_informative = |cause: &&CausalLink| {
         if cause.description.is_some() {
             return true;
@@ -348,8 +348,8 @@ fn informative_causes<'a>(
         };
         if event.what == "object.columns" {
             // For an object that changes in steps, show only the last one.
-            let is_first = !shown.contains(&event.object);
-            shown.push(event.object);
+            let is_first = !seen_objects.contains(&event.object);
+            seen_objects.push(event.object);
             return is_first;
         }
         !matches!(event.what, "object.changed" | "lease.leader")

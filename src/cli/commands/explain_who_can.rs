@@ -4,7 +4,7 @@
 use serde_json::json;
 
 use crate::kernel::SimTime;
-use crate::lab::{Run, can, policy_of, rule_target};
+use crate::lab::{Run, check_access, policy_of, rule_target};
 use crate::scenario::expect::predicate::AccessCheck;
 use crate::texts::Key as _;
 use crate::texts::verdict::ExplainText;
@@ -57,7 +57,7 @@ impl PermissionQuery {
             let PermissionQuery { verb, resource, namespace, .. } = self.clone();
             let access =
                 AccessCheck { user, verb, resource, namespace, groups, name: String::new() };
-            let (allowed, message) = can(&access, &observation.model);
+            let (allowed, message) = check_access(&access, &observation.model);
             let json = json!({"schema": "prova.can-i/1", "allowed": allowed, "said": message});
             screen.line(&if as_json { json.to_string() } else { message });
             return CliExit::Success;

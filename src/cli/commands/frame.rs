@@ -34,7 +34,6 @@ struct FrameArgs {
     format: FrameFormat,
 }
 
-/// The output format.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum FrameFormat {
     Text,

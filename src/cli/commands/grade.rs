@@ -1,4 +1,4 @@
-//! `prova grade`: grades a folder of students into one table.
+//! `prova grade`: grades a directory of student submissions and prints a table.
 
 mod students;
 mod table;

@@ -61,7 +61,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         (span("limit").unwrap_or(DEFAULT_TIMEOUT), &read_manifests),
         screen,
     );
-    // The program ends now; freeing a large cluster piece by piece would take seconds.
+    // The process is about to exit, and dropping a large cluster would take seconds.
     std::mem::forget(timeline);
     exit
 }

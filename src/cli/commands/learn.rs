@@ -33,7 +33,6 @@ use crate::cli::{number_format, shared_options};
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "learn", alias: "ogren", define, run };
 
-/// The arguments of `learn`.
 struct LearnArgs {
     /// The exercise id. `None` means the next exercise.
     id: Option<String>,

@@ -53,7 +53,7 @@ fn usage(command: &clap::Command) -> String {
     escape_roff(line.trim_start_matches("Usage:").trim())
 }
 
-/// The summary of a command, and the text that follows its help. Indented text keeps its columns.
+/// Renders a command's summary and after-help text, preserving the layout of indented lines.
 fn render_description(command: &clap::Command) -> Vec<String> {
     let texts = [command.get_about(), command.get_after_help()].into_iter().flatten();
     let mut lines = Vec::new();

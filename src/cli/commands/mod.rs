@@ -1,4 +1,4 @@
-//! One module for each command, and the questions of `prova explain`.
+//! The subcommands and the queries of `prova explain`, one per module.
 
 pub(super) mod argument_parsing;
 mod ask;
@@ -42,7 +42,7 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 
 /// All commands, in the order of the help.
-pub(super) const VERBS: &[SubcommandSpec] = &[
+pub(super) const SUBCOMMANDS: &[SubcommandSpec] = &[
     run::VERB,
     replay::VERB,
     sweep::VERB,
@@ -90,5 +90,5 @@ impl SubcommandSpec {
 }
 
 fn command_tree(lang: Lang) -> clap::Command {
-    root_command(lang).subcommands(VERBS.iter().map(|verb| verb.definition(lang)))
+    root_command(lang).subcommands(SUBCOMMANDS.iter().map(|verb| verb.definition(lang)))
 }

@@ -101,7 +101,7 @@ fn create(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit> {
 
 /// Writes a scenario and its manifests, all or none. Returns the names of the manifests.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 fn write_all(
     file: &str,
     text: &str,
@@ -116,10 +116,10 @@ fn write_all(
     let folders = files.iter().flat_map(|(name, _)| Path::new(name).ancestors().skip(1));
     let mut new_folders: Vec<&Path> =
         folders.filter(|folder| !atomic_write::is_taken(folder)).collect();
-    let mut written = Vec::new();
+    let mut created_files = Vec::new();
     for (name, text) in &files {
         match session_files::create(Path::new(name), text.as_bytes()) {
-            Ok(()) => written.push(name.clone()),
+            Ok(()) => created_files.push(name.clone()),
             Err(error) if error.kind() == ErrorKind::AlreadyExists && name == file => {
                 let text = CliMessage::FileThere.fill(lang, &[("file", file)]);
                 return Err(report_error(&text, CliExit::Io, screen));
@@ -130,7 +130,7 @@ fn write_all(
             }
             Err(error) => {
                 // Roll back, because leftover files would block a retry.
-                for name in &written {
+                for name in &created_files {
                     let _ = std::fs::remove_file(name);
                 }
                 new_folders.sort_unstable();
@@ -141,7 +141,7 @@ fn write_all(
             }
         }
     }
-    Ok(written.split_off(1))
+    Ok(created_files.split_off(1))
 }
 
 fn report_error(error: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
@@ -151,7 +151,7 @@ fn report_error(error: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
 
 /// Reads a saved session and rewrites its manifest paths relative to `file`.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 fn scenario_from_session(
     session: &str,
     file: &str,
@@ -175,7 +175,7 @@ fn scenario_from_session(
 
 /// Returns the text of a built-in scenario and the files that it reads, keyed by relative path.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 fn read_builtin_scenario(
     name: &str,
     screen: &mut CliScreen,
@@ -210,7 +210,7 @@ fn node_to_drain(cluster: &ClusterPlan) -> Option<&str> {
 /// Generates a scenario that starts from a cluster dump, drains a node, and expects the cluster to stay
 /// healthy.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 fn scenario_from_dump(dump: &str, file: &str, screen: &mut CliScreen) -> Result<String, CliExit> {
     let prepared = load_inputs(&[dump.to_owned()], &Overrides::default(), false, screen)?;
     let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();

@@ -8,7 +8,7 @@ use clap::ArgMatches;
 
 use crate::course::chapter::localized_chapter;
 use crate::course::lesson_progress::{AnswerOutcome, LessonProgress};
-use crate::course::quiz::{Quiz, QuizKind, localized_quiz, of_chapter};
+use crate::course::quiz::{Quiz, QuizKind, chapter_quiz, localized_quiz};
 use crate::course::ron_loader;
 use crate::texts::cli::HelpText;
 use crate::texts::course::CourseMessage;
@@ -53,9 +53,8 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     run_quiz(id, &questions, screen)
 }
 
-/// Ids of the chapters that have questions, in their order.
 fn chapters_with_quiz() -> Vec<String> {
-    chapter_ids().into_iter().filter(|id| of_chapter(id).is_some()).collect()
+    chapter_ids().into_iter().filter(|id| chapter_quiz(id).is_some()).collect()
 }
 
 /// Prints each chapter that has a quiz, with its number of questions.
@@ -64,8 +63,9 @@ fn list_quizzes(screen: &mut CliScreen) {
     let head = screen.styled(CourseMessage::QuizList.text(lang), Paint::Bold);
     screen.line(&head);
     for id in chapters_with_quiz() {
-        let count =
-            of_chapter(&id).and_then(|loaded| loaded.value).map_or(0, |questions| questions.len());
+        let count = chapter_quiz(&id)
+            .and_then(|loaded| loaded.value)
+            .map_or(0, |questions| questions.len());
         let count = CourseMessage::QuizCount.fill(lang, &[("count", count.to_string())]);
         screen.line(&format!("  {id:<30} {count}"));
     }

@@ -98,7 +98,7 @@ fn run_with_junit(name: &str, args: &RunArgs, screen: &mut CliScreen) -> Result<
 
 /// Runs the plan. Returns the verdict's exit code and, if requested, the JUnit report.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 fn run_and_report(
     prepared: &PreparedPlan,
     args: &RunArgs,
@@ -108,11 +108,11 @@ fn run_and_report(
     run.skip_inspection();
     let mut writers =
         output_files::open_recording_writers(args, prepared, run.sim().seed(), screen)?;
-    // Only the header of a recording needs the texts, and a dump is large.
+    // Free the source texts: only a recording's header needs them, and a dump is large.
     prepared.sources.release();
     let started = Instant::now();
     run_with_readers(prepared, &mut run, args, &mut writers, screen);
-    if run.lacks_facts() {
+    if run.needs_pruned_facts() {
         // Repeat the run with the same seed, this time keeping the facts that explain the failure.
         run = start_run(prepared, screen)?;
         run.skip_inspection();
@@ -202,30 +202,30 @@ mod tests {
     use super::*;
     use crate::cli::commands::argument_parsing::parse_command_line;
 
-    fn parsed(line: &str) -> RunArgs {
+    fn parse_line(line: &str) -> RunArgs {
         let args: Vec<String> = line.split(' ').map(str::to_owned).collect();
         let command = parse_command_line(&args, Lang::Tr).expect(line);
-        assert_eq!(command.verb.name, "run");
+        assert_eq!(command.command.name, "run");
         parse(&command.matches)
     }
 
     #[test]
     fn turkish_and_english_arguments_parse_equally() {
-        let english = parsed("prova run a.ron --seed 7 --until 3m --set x=1 --plain");
-        let turkish = parsed("prova calistir a.ron --tohum 7 --bitis 3m --ayar x=1 --duz");
+        let english = parse_line("prova run a.ron --seed 7 --until 3m --set x=1 --plain");
+        let turkish = parse_line("prova calistir a.ron --tohum 7 --bitis 3m --ayar x=1 --duz");
         assert_eq!(format!("{english:?}"), format!("{turkish:?}"));
         assert_eq!(english.overrides.seed, Some(7));
     }
 
     #[test]
     fn kustomize_directories_are_added_to_the_files() {
-        let args = parsed("prova run a.yaml -k shop/prod --create-namespace");
+        let args = parse_line("prova run a.yaml -k shop/prod --create-namespace");
         assert_eq!(args.files, ["a.yaml", "kustomize://shop/prod"]);
         assert!(args.overrides.namespaces);
     }
 
     #[test]
     fn missing_subcommand_runs_the_default_scenario() {
-        assert_eq!(parsed("prova --plain").files, ["node-failure"]);
+        assert_eq!(parse_line("prova --plain").files, ["node-failure"]);
     }
 }

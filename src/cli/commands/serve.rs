@@ -92,7 +92,7 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
         server.poll(&mut timeline);
     }
     let exit = save_on_exit(&server.into_session(), &timeline, save, screen);
-    // The program ends now; freeing a large cluster piece by piece would take seconds.
+    // The process is about to exit, and dropping a large cluster would take seconds.
     std::mem::forget(timeline);
     Ok(exit)
 }

@@ -20,7 +20,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "settings", alias: "ayarlar", define, run };
 
 struct SettingsArgs {
-    /// Part of a name.
+    /// A substring of the setting's name.
     filter: Option<String>,
     json: bool,
 }

@@ -32,7 +32,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "storm", alias: "firtina", define, run };
 
 const DEFAULT_RUNS: u64 = 100;
-/// The longest `--time`.
+/// The maximum value of `--time`.
 const MAX_TIME: Span = Span::mins(30);
 
 /// The parameters that, with the seeds, determine a storm's runs.
@@ -177,7 +177,7 @@ impl StormParameters {
         format!("prova storm {kind} --seed {seed} --runs {runs}{time}{bugs}")
     }
 
-    /// Errors: the exit code, if a folder of shards describes something unknown.
+    /// Errors: the exit code, if the parameters from a shard directory are not recognized.
     fn to_storm(&self, screen: &mut CliScreen) -> Result<Storm, CliExit> {
         let bugs: Option<Vec<String>> =
             self.bugs.iter().map(|name| bug_option::setting(name)).collect();

@@ -52,18 +52,17 @@ struct SweepArgs {
     seeds: String,
     /// The names of the measures.
     measures: Vec<String>,
-    /// None means all cores.
+    /// `None` means one thread per core.
     threads: Option<usize>,
     /// Whether to minimize the steps of the first failure.
     shrink: bool,
     format: SweepFormat,
     /// `--plot` without a file.
     terminal_plot: bool,
-    /// The file of `--plot`.
+    /// The output file of `--plot`.
     svg: Option<String>,
 }
 
-/// The output format.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum SweepFormat {
     Text,
@@ -438,7 +437,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_of_seeds_include_both_ends() {
+    fn seed_ranges_are_inclusive() {
         assert_eq!(parse_seeds("1..20", Lang::Tr), Ok(1..=20));
         assert_eq!(parse_seeds("3..=5", Lang::Tr), Ok(3..=5));
         assert_eq!(parse_seeds("7", Lang::Tr), Ok(7..=7));
@@ -448,7 +447,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sweep_starts_no_more_threads_than_it_can_use() {
+    fn thread_count_is_capped() {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
         assert_eq!(pool_size(Some(1_000_000), MAX_SEEDS), cores * 4);
         assert_eq!(pool_size(Some(1_000_000), 3), 3);

@@ -50,7 +50,7 @@ fn read_dir_recursive(
     for entry in std::fs::read_dir(&folder).map_err(|error| read_error(&folder, error))? {
         let entry = entry.map_err(|error| read_error(&folder, error))?;
         let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
-        // Editors keep their locks and copies under names that begin with a dot.
+        // Skip dotfiles, such as editor lock and backup files.
         if name.starts_with('.') {
             continue;
         }

@@ -1,4 +1,4 @@
-//! kubectl in an exercise, outside the dashboard: one command at a time, or a server.
+//! Runs kubectl commands or a server for an exercise, outside the dashboard.
 //!
 //! Each command of an incident replays the journal and extends it, so no other state is kept.
 
@@ -33,7 +33,7 @@ use crate::cli::serving::{
     TimelineServer, kubeconfig_location, kubectl_driver, save_as_scenario, shutdown_signals,
 };
 
-/// How much virtual time a command may wait.
+/// The timeout of one command, in simulated time.
 const COMMAND_TIMEOUT: Span = Span::mins(5);
 
 /// An exercise's cluster, in the state in which the learner left it.
@@ -202,7 +202,7 @@ pub(crate) fn run_command(
     Ok(if is_recorded { exit } else { CliExit::Io })
 }
 
-/// Runs a typed line. A here-document takes the following lines.
+/// Runs an input line. A here-document consumes the following lines.
 ///
 /// Errors: as [`run_command`].
 pub(crate) fn run_line(

@@ -74,7 +74,6 @@ fn folder(exercise: &Exercise) -> String {
     format!("{}/{}", embedded_assets::WORKSPACE_DIR, exercise.id)
 }
 
-/// The file that the learner writes.
 pub(crate) fn source_path(exercise: &Exercise) -> String {
     format!("{}/src/main.rs", folder(exercise))
 }
@@ -178,8 +177,8 @@ impl LearnerProcess {
         let ended =
             || LearnerProgramMessage::Ended.fill(lang, &[("question", question.trim_end())]);
         let stdin = self.stdin.as_mut().ok_or_else(ended)?;
-        let written = stdin.write_all(format!("{question}\n").as_bytes());
-        written.and_then(|()| stdin.flush()).map_err(|_| ended())?;
+        let result = stdin.write_all(format!("{question}\n").as_bytes());
+        result.and_then(|()| stdin.flush()).map_err(|_| ended())?;
         let mut answer = Vec::new();
         loop {
             match self.lines.recv_timeout(REPLY_TIMEOUT) {

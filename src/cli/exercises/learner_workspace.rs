@@ -241,11 +241,11 @@ fn update(change: impl FnOnce(&mut LearnerProgress)) -> Result<(), FileAccessErr
     if !atomic_write::is_taken(Path::new(PROGRESS_FILE)) {
         stored.merge(&user_data::progress());
     }
-    let written = write_file(PROGRESS_FILE, &stored.to_text()).map_err(write_error(PROGRESS_FILE));
+    let result = write_file(PROGRESS_FILE, &stored.to_text()).map_err(write_error(PROGRESS_FILE));
     // The data directory may be this directory, and the lock is not reentrant.
     drop(lock);
     user_data::save_progress(&stored);
-    written
+    result
 }
 
 /// Merges the record of one exercise into the progress on the disk.
@@ -274,8 +274,8 @@ fn checked_path(name: &str) -> std::io::Result<&Path> {
     }
 }
 
-/// As [`load_progress`], for the dashboard, which plays scenarios without a progress too: one of a
-/// later version is only a warning.
+/// Like [`load_progress`], but a newer format version is only a warning, because the dashboard can run
+/// scenarios without progress.
 pub(crate) fn progress_or_warning(
     screen: &mut CliScreen,
 ) -> Result<(LearnerProgress, Option<String>), CliExit> {

@@ -19,7 +19,7 @@ fn read_user_copy() -> LessonProgress {
     user_data::copy_path(FILE_NAME).and_then(|path| read_from(&path)).unwrap_or_default()
 }
 
-/// The progress of this folder, or the user's if the folder has none that can be read.
+/// Reads this directory's progress, falling back to the user's copy.
 pub(crate) fn read() -> LessonProgress {
     read_from(Path::new(LESSONS_FILE)).unwrap_or_else(read_user_copy)
 }
@@ -29,7 +29,7 @@ pub(crate) fn read() -> LessonProgress {
 /// Errors: the folder's file cannot be written.
 pub(crate) fn save(progress: &LessonProgress) -> Result<(), FileAccessError> {
     let mut merged = progress.clone();
-    let written = user_data::update(Path::new(LESSONS_FILE), LessonProgress::parse, |stored| {
+    let result = user_data::update(Path::new(LESSONS_FILE), LessonProgress::parse, |stored| {
         merged = stored.unwrap_or_else(read_user_copy);
         merged.take(progress);
         merged.to_text()
@@ -41,5 +41,5 @@ pub(crate) fn save(progress: &LessonProgress) -> Result<(), FileAccessError> {
             stored.to_text()
         });
     }
-    written.map_err(write_error(LESSONS_FILE))
+    result.map_err(write_error(LESSONS_FILE))
 }

@@ -174,10 +174,11 @@ fn print_summary(repaired: &RepairedProgress, existing: &LearnerProgress, screen
         let args = [("id", id.as_str()), ("file", file.as_str())];
         screen.write_wrapped("", &LineModeText::Lost.fill(lang, &args), Paint::Warning, 2);
     }
-    let kept = existing.exercises.keys().filter(|id| !repaired.origins.contains_key(*id)).count();
+    let unchanged_count =
+        existing.exercises.keys().filter(|id| !repaired.origins.contains_key(*id)).count();
     let args = [
         ("count", repaired.origins.len().to_string()),
-        ("kept", kept.to_string()),
+        ("kept", unchanged_count.to_string()),
         ("file", PROGRESS_FILE.to_owned()),
     ];
     let (key, paint) = if repaired.origins.is_empty() {

@@ -1,5 +1,5 @@
-//! The user's data folder: a copy of the progress, which seeds a folder that has none, and the
-//! language of the dashboard.
+//! The user's data directory. It stores the dashboard language and a copy of the progress, which initializes
+//! new workspaces.
 //!
 //! Invariant: the copy is only a convenience. Errors on it are ignored, and grading neither reads nor writes
 //! it.

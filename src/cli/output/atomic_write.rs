@@ -26,7 +26,8 @@ impl TempFile {
             let path = temporary_name(target);
             match OpenOptions::new().read(true).write(true).create_new(true).open(&path) {
                 Ok(file) => return Ok(TempFile { path, file }),
-                // A killed process had the same id, or one in another container has it.
+                // The name is taken by a killed process with the same PID, or by a process in another
+                // container.
                 Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
                 Err(error) => return Err(error),
             }
@@ -102,7 +103,7 @@ pub(crate) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
 ///
 /// Errors: `AlreadyExists` if the target exists, or any other I/O error.
 pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
-    // The empty file reserves the name against other programs.
+    // Reserve the name with an empty file, so that no other process takes it.
     File::create_new(to)?;
     fs::rename(from, to).inspect_err(|_| drop(fs::remove_file(to)))
 }
@@ -150,8 +151,8 @@ pub(crate) fn resolve_symlinks(path: &Path) -> PathBuf {
 
 /// Whether a name, joined to a folder, stays inside that folder.
 pub(crate) fn stays_inside(name: &str) -> bool {
-    let inside = |part: Component<'_>| matches!(part, Component::Normal(_) | Component::CurDir);
-    Path::new(name).components().all(inside)
+    let is_normal = |part: Component<'_>| matches!(part, Component::Normal(_) | Component::CurDir);
+    Path::new(name).components().all(is_normal)
 }
 
 /// The lock of `.prova`; it is released when dropped, or when the process ends.

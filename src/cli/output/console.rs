@@ -1,4 +1,4 @@
-//! stdout and stderr: colour, width, closed pipes, failed writes.
+//! Writes to stdout and stderr, handling color, terminal width, closed pipes and write errors.
 //!
 //! A closed pipe (`prova | head`) is not an error: further output is dropped, and the exit code is unchanged.
 //! Any other failed write is reported by [`CliScreen::finish`].
@@ -124,7 +124,6 @@ impl CliScreen {
         }
     }
 
-    /// Writes to stderr from now on.
     pub(crate) fn redirect_to_stderr(&mut self) {
         self.flush();
         let out = std::io::stderr();
@@ -163,24 +162,23 @@ impl CliScreen {
         if self.closed {
             return;
         }
-        let written = self.progress.suspend(|must_flush| {
+        let result = self.progress.suspend(|must_flush| {
             if self.uses_stderr {
                 return std::io::stderr().write_all(text.as_bytes());
             }
             self.out.write_all(text.as_bytes())?;
             if must_flush { self.out.flush() } else { Ok(()) }
         });
-        self.record_write_result(written);
+        self.record_write_result(result);
     }
 
-    fn record_write_result(&mut self, written: std::io::Result<()>) {
-        if let Err(error) = written {
+    fn record_write_result(&mut self, result: std::io::Result<()>) {
+        if let Err(error) = result {
             self.closed = true;
             self.write_error = Some(error).filter(|error| error.kind() != ErrorKind::BrokenPipe);
         }
     }
 
-    /// Writes a line.
     pub(crate) fn line(&mut self, text: &str) {
         self.write(&format!("{text}\n"));
     }
@@ -245,7 +243,7 @@ pub(crate) fn print_stderr(text: &str) {
     let _ = writeln!(std::io::stderr().lock(), "{}", render_escapes(text.trim_end()));
 }
 
-/// The text with our colours as escape sequences, and every other control character escaped.
+/// Converts color markers to escape sequences and escapes all other control characters.
 fn render_escapes(text: &str) -> String {
     if !text.contains('\u{1b}') {
         return escape_unprintable(text).into_owned();
@@ -299,7 +297,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn wrapping_breaks_between_words_and_keeps_all_of_them() {
+    fn wrapping_breaks_at_spaces_and_preserves_words() {
         let text = "bir iki üç dört beş altı yedi sekiz dokuz on";
         let lines = wrap_words(text, 12);
         assert!(lines.iter().all(|line| line.width() <= 12), "{lines:?}");

@@ -16,9 +16,9 @@ pub(crate) fn create_in_place(path: &Path, bytes: &[u8]) -> io::Result<()> {
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
     let mut file = options.write(true).create_new(true).open(path)?;
-    let written = file.write_all(bytes).and_then(|()| file.sync_all());
+    let result = file.write_all(bytes).and_then(|()| file.sync_all());
     drop(file);
-    written.inspect_err(|_| drop(fs::remove_file(path)))
+    result.inspect_err(|_| drop(fs::remove_file(path)))
 }
 
 /// Atomically creates a file, creating its parent directories.

@@ -1,4 +1,4 @@
-//! Shows on a terminal that loading or a long run is advancing.
+//! A terminal progress indicator for loading and long runs.
 //!
 //! The line appears only after a delay and is erased afterwards, so a short command writes nothing.
 

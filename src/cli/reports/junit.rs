@@ -25,7 +25,7 @@ struct TestCase {
     problem: Option<(&'static str, String)>,
 }
 
-/// The report of a finished run: its expectations, then the other reasons of its verdict.
+/// Builds the report of a finished run from its expectations and the verdict's other reasons.
 pub(crate) fn run_report(
     prepared: &PreparedPlan,
     run: &Run,

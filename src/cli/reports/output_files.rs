@@ -25,7 +25,6 @@ use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::junit;
 use crate::cli::reports::recording_format::{FORMAT_VERSION, RecordingHeader, RecordingWriter};
 
-/// The arguments of `run`.
 #[derive(Debug)]
 pub(crate) struct RunArgs {
     pub(crate) files: Vec<String>,
@@ -54,12 +53,15 @@ pub(crate) enum OutputFileFormat {
 
 /// The destination of a recording or a report.
 pub(crate) enum Destination {
-    /// Standard output.
     Stdout,
     /// A device, pipe or file descriptor, which is written during the run.
     Stream(File),
     /// A regular file. Output is buffered in an anonymous file until the run ends.
-    File { path: PathBuf, buffer: File, format: OutputFileFormat },
+    File {
+        path: PathBuf,
+        buffer: File,
+        format: OutputFileFormat,
+    },
 }
 
 impl Destination {
@@ -120,7 +122,7 @@ impl Write for Destination {
 /// Opens the writers of `--trace` and `--record`, each with its name. If one of them writes to
 /// standard output, everything else goes to standard error from here on.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(crate) fn open_recording_writers(
     args: &RunArgs,
     prepared: &PreparedPlan,
@@ -158,7 +160,7 @@ pub(crate) fn open_recording_writers(
 
 /// Opens the file of `--junit`. This comes before loading, so that invalid input is reported in it.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(crate) fn open_junit(
     name: &str,
     args: &RunArgs,
@@ -175,9 +177,9 @@ pub(crate) fn open_junit(
     open_junit_file(name, &args.files, screen)
 }
 
-/// Opens the file of `--junit`, which must be none of `inputs`.
+/// Opens the `--junit` file, which must not be one of `inputs`.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(crate) fn open_junit_file(
     name: &str,
     inputs: &[String],
@@ -214,7 +216,7 @@ pub(crate) fn check_junit_is_not_input<'a>(
 
 /// Opens the `--plot` file before the first seed runs, so that errors are reported early.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(crate) fn open_plot(name: &str, screen: &mut CliScreen) -> Result<Destination, CliExit> {
     if !is_stdout(name) {
         let existing = detect_content(Path::new(name))
@@ -227,14 +229,14 @@ pub(crate) fn open_plot(name: &str, screen: &mut CliScreen) -> Result<Destinatio
     open_destination(name, OutputFileFormat::Plot, screen)
 }
 
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(crate) fn write_plot(
     (name, mut destination): (&str, Destination),
     svg: &str,
     screen: &mut CliScreen,
 ) -> Result<(), CliExit> {
-    let written = destination.write_all(svg.as_bytes()).and_then(|()| destination.commit());
-    written.map_err(|error| write_error(name)(error).report(screen))
+    let result = destination.write_all(svg.as_bytes()).and_then(|()| destination.commit());
+    result.map_err(|error| write_error(name)(error).report(screen))
 }
 
 /// Whether the file was written by `--trace` or `--record`.

@@ -42,7 +42,7 @@ pub(crate) struct RecordingHeader {
     /// The engine's fingerprint. Version 0.1.0 did not write one.
     #[serde(default)]
     pub(crate) engine: Option<String>,
-    /// The names that were loaded.
+    /// The names of the input files.
     pub(crate) files: Vec<String>,
     pub(crate) seed: u64,
     /// `--nodes`.
@@ -66,7 +66,7 @@ pub(crate) struct RecordingHeader {
     /// Whether event lines follow.
     #[serde(default)]
     pub(crate) events: bool,
-    /// Every text that was read.
+    /// The contents of all input files, by name.
     pub(crate) texts: OrderedMap<String, String>,
 }
 

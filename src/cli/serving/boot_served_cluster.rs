@@ -37,7 +37,7 @@ pub(crate) fn scenario_args(lang: Lang) -> impl Iterator<Item = Arg> {
 
 /// Loads the files on the command line and returns a timeline at time zero.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(crate) fn open(
     matches: &ArgMatches,
     screen: &mut CliScreen,

@@ -61,8 +61,8 @@ fn is_server_running(kubeconfig: &Kubeconfig) -> bool {
 ///
 /// Errors: a message with the I/O error.
 pub(crate) fn write(path: &Path, kubeconfig: &Kubeconfig, lang: Lang) -> Result<(), String> {
-    let written = owner_only_file::replace(path, kubeconfig.to_yaml().as_bytes());
-    written.map_err(|error| write_error(&path.to_string_lossy())(error).text(lang))
+    let result = owner_only_file::replace(path, kubeconfig.to_yaml().as_bytes());
+    result.map_err(|error| write_error(&path.to_string_lossy())(error).text(lang))
 }
 
 /// Reads the given kubeconfig, or else the first Prova one in `KUBECONFIG`, or else the default.
@@ -74,7 +74,7 @@ pub(crate) fn find(explicit: Option<&str>) -> Option<Kubeconfig> {
     std::env::split_paths(&listed).chain([PathBuf::from(DEFAULT_PATH)]).find_map(|path| read(&path))
 }
 
-/// A kubeconfig that a server wrote, even if kubectl has rewritten it since.
+/// Reads a kubeconfig written by Prova, even if kubectl has since rewritten it.
 fn read(path: &Path) -> Option<Kubeconfig> {
     let text = path.is_file().then(|| read_text_file::read(path))?.ok()?;
     let mut files = SourceFiles::new();

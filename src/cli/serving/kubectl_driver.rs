@@ -43,12 +43,12 @@ pub(crate) fn run_session(
             KubectlProgress::NeedsManifests(name) => session.provide(read(&name)),
             KubectlProgress::NeedsFile(name) => session.provide(read_file(&name)),
             KubectlProgress::NeedsEdit(text) => session.provide(edit_text(&text)),
-            KubectlProgress::Waits if timeline.run().now() >= deadline => {
+            KubectlProgress::Waiting if timeline.run().now() >= deadline => {
                 let text =
                     ServeCommandText::StillWaits.fill(screen.lang, &[("limit", limit.to_string())]);
                 return fail(screen, &text, CliExit::Failed);
             }
-            KubectlProgress::Waits => {
+            KubectlProgress::Waiting => {
                 timeline.seek(time_after(timeline, POLL_INTERVAL).min(deadline))
             }
         }

@@ -1,9 +1,9 @@
 //! Serves a timeline to Kubernetes clients, for any front end that owns one.
 //!
-//! The front end calls [`TimelineServer::wait`], moves the clock (by [`PacingClock::tick`] or in its own way) and
-//! calls [`TimelineServer::poll`], over and over.
+//! In a loop, the front end calls [`TimelineServer::wait`], advances the clock (for example with
+//! [`PacingClock::tick`]) and calls [`TimelineServer::poll`].
 //!
-//! | file | contents |
+//! | File | Contents |
 //! |---|---|
 //! | `mod` | requests between the HTTP server and the timeline; timeouts; the time offset |
 //! | `real_time_pacing` | pacing virtual time against the wall clock |
@@ -217,7 +217,7 @@ impl TimelineServer {
     }
 }
 
-/// The parameter `timeoutSeconds` of a target; zero means none.
+/// Parses the `timeoutSeconds` query parameter. Zero means no timeout.
 fn stream_timeout(target: &str) -> Option<Duration> {
     let mut parameters = target.split_once('?')?.1.split('&');
     let seconds =

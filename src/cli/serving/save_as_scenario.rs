@@ -117,7 +117,7 @@ impl ServedSession {
     ) -> Result<Vec<SavedScenarioFile>, String> {
         self.check(timeline, file, lang)?;
         let runs = std::iter::once(timeline.known()).chain(&self.branches);
-        let mut written = Vec::new();
+        let mut saved_files = Vec::new();
         for (run, file) in runs.zip(self.files(file)) {
             let text = self.scenario_text(run, &file, lang)?;
             owner_only_file::create(Path::new(&file), text.as_bytes()).map_err(|error| {
@@ -127,7 +127,7 @@ impl ServedSession {
                     write_error(&file)(error).text(lang)
                 }
             })?;
-            written.push((run, file, text));
+            saved_files.push((run, file, text));
         }
         // Running to the end can be slow, so all files are written first.
         let saved = |(run, file, text): (&Run, String, String)| {
@@ -136,7 +136,7 @@ impl ServedSession {
             let valid = is_valid_scenario(&relative_to_cwd(&file), &text, lang);
             SavedScenarioFile { file, digest: run.sim().digest().to_string(), valid }
         };
-        Ok(written.into_iter().map(saved).collect())
+        Ok(saved_files.into_iter().map(saved).collect())
     }
 
     /// The names of the session and of its branches.
@@ -151,7 +151,7 @@ impl ServedSession {
         run.actions().iter().map(|(at, _)| at).fold(run.now().max(self.until), SimTime::max)
     }
 
-    /// A run as the text of the scenario `file`.
+    /// Renders a run as scenario source for `file`.
     fn scenario_text(&self, run: &Run, file: &str, lang: Lang) -> Result<String, String> {
         let unsavable = || ServeCommandText::Unsavable.text(lang).to_owned();
         let ScenarioSource { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
@@ -187,8 +187,8 @@ fn is_valid_scenario(file: &str, text: &str, lang: Lang) -> bool {
     load(&[file], &Overrides::default(), &sources).value.is_some()
 }
 
-/// A session that finds the scenario's manifests and refuses to save. Each branch of the dashboard
-/// has a scenario text of its own, so only the dashboard can save the right one.
+/// Creates a session that resolves manifests but cannot be saved. Only the dashboard knows the scenario
+/// source of each of its branches.
 pub(crate) fn unsavable_session(name: &str, timeline: &Timeline) -> ServedSession {
     ServedSession::new(&PreparedPlan {
         plan: timeline.run().plan().clone(),

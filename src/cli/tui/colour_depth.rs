@@ -32,18 +32,18 @@ fn detect_depth(
     variable: impl Fn(&str) -> Option<String>,
     is_windows_console: bool,
 ) -> ColourDepth {
-    let has = |name: &str, needles: &[&str]| {
+    let env_contains = |name: &str, needles: &[&str]| {
         variable(name).is_some_and(|value| needles.iter().any(|needle| value.contains(needle)))
     };
     if is_windows_console
-        || has("COLORTERM", &["truecolor", "24bit"])
-        || has("TERM", &["direct", "kitty", "alacritty"])
+        || env_contains("COLORTERM", &["truecolor", "24bit"])
+        || env_contains("TERM", &["direct", "kitty", "alacritty"])
         || variable("WT_SESSION").is_some()
     {
         ColourDepth::TrueColour
-    } else if has("TERM", &["256"]) {
+    } else if env_contains("TERM", &["256"]) {
         ColourDepth::Palette
-    } else if has("TERM", &["xterm", "linux", "ansi", "screen"]) {
+    } else if env_contains("TERM", &["xterm", "linux", "ansi", "screen"]) {
         ColourDepth::Basic
     } else {
         ColourDepth::None

@@ -84,7 +84,7 @@ pub(crate) fn dashboard(args: &DashboardArgs, screen: &mut CliScreen) -> CliExit
     run_app(app, args.mouse, screen)
 }
 
-/// `--lang` and `PROVA_LANG` win over what was last chosen in the dashboard.
+/// `--lang` and `PROVA_LANG` take precedence over the language last chosen in the dashboard.
 fn use_remembered_language(screen: &mut CliScreen) {
     if explicit_language(&command_line_args()).is_none() {
         screen.lang = user_data::language().unwrap_or(screen.lang);
@@ -135,9 +135,9 @@ fn run_app(mut app: App, mouse: bool, screen: &mut CliScreen) -> CliExit {
         colour_depth(screen) == ColourDepth::TrueColour,
     );
     let mut exit = host.close(&app, true, screen);
-    // The program ends now; freeing a large cluster piece by piece would take seconds.
+    // The process is about to exit, and dropping a large cluster would take seconds.
     std::mem::forget(app);
-    signal.pass_on();
+    signal.reraise();
     if let Err(error) = result {
         let text = CliMessage::NoTerminal
             .fill(screen.lang, &[("reason", describe_io_error(&error, screen.lang))]);
@@ -149,7 +149,7 @@ fn run_app(mut app: App, mouse: bool, screen: &mut CliScreen) -> CliExit {
 
 /// Creates the dashboard and opens the requested scenario or lesson.
 ///
-/// Errors: the exit code, after the reason was shown.
+/// Errors: the exit code, after printing the error.
 pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result<App, CliExit> {
     let theme = match args.theme.as_deref() {
         Some(name) => Theme::named(name).ok_or_else(|| {
@@ -232,7 +232,7 @@ fn run_event_loop(
     mouse: bool,
     true_colour: bool,
 ) -> std::io::Result<()> {
-    // Our theme decides about colours, NO_COLOR included; crossterm must not decide again.
+    // The theme already handles colors and `NO_COLOR`, so disable crossterm's detection.
     crossterm::style::force_color_output(true);
     let guard = TerminalGuard::acquire(mouse)?;
     // `guard` shows the cursor again; ratatui's own attempt panics on a terminal that has hung up.
@@ -288,7 +288,7 @@ fn run_event_loop(
             HostAction::Edit(file) => edit(app, &file, &guard)?,
             HostAction::EditText(text) => app.provide(guard.with_released(|| edit_text(&text))?),
         }
-        signal.forget_keyboard();
+        signal.clear_interrupt();
         terminal.clear()?;
         state.dirty = true;
     }

@@ -44,14 +44,14 @@ impl ExitSignal {
     }
 
     /// Discards a SIGINT or SIGQUIT that was meant for the editor.
-    pub(crate) fn forget_keyboard(&self) {
+    pub(crate) fn clear_interrupt(&self) {
         if matches!(self.signal(), SIGINT | SIGQUIT) {
             self.0.store(0, Ordering::SeqCst);
         }
     }
 
     /// Re-raises the received signal so that the shell sees it. SIGTERM is treated as a normal quit instead.
-    pub(crate) fn pass_on(&self) {
+    pub(crate) fn reraise(&self) {
         if self.is_received() && self.signal() != SIGTERM {
             let _ = signal_hook::low_level::emulate_default_handler(self.signal());
         }
@@ -88,8 +88,8 @@ impl ExitSignal {
     }
 
     /// Does nothing on this platform.
-    pub(crate) fn forget_keyboard(&self) {}
+    pub(crate) fn clear_interrupt(&self) {}
 
     /// Does nothing on this platform.
-    pub(crate) fn pass_on(&self) {}
+    pub(crate) fn reraise(&self) {}
 }

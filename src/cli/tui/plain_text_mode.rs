@@ -52,7 +52,7 @@ pub(crate) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
     host.close(app, false, screen)
 }
 
-/// Reads a line; a server answers its clients meanwhile.
+/// Reads a line, serving API requests while it waits.
 fn next_line(app: &mut App, host: &mut TerminalHost) -> Option<String> {
     let read = || std::io::stdin().lines().next()?.ok();
     if !app.is_served() {

@@ -128,7 +128,7 @@ fn archive_number(file_name: &str) -> Option<u64> {
     file_name.strip_prefix("oturum-")?.strip_suffix(".ron")?.parse().ok()
 }
 
-/// The earlier sessions by number and name, the oldest first.
+/// The numbers and file names of the archived sessions, oldest first.
 pub(crate) fn archived_sessions() -> Vec<(u64, String)> {
     let entries = std::fs::read_dir(".prova").into_iter().flatten().flatten();
     let numbers = entries.filter_map(|entry| archive_number(entry.file_name().to_str()?));

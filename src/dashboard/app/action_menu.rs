@@ -21,7 +21,7 @@ use super::prompt_overlay::{MenuItem, PromptKind};
 impl App {
     /// Opens the menu of actions for the selected item.
     pub(super) fn open_action_menu(&mut self) {
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         // Actions apply to the main view's selection even when a side panel has focus.
         let selected = self.main_selection();
         let Some(session) = &mut self.ui.session else { return };
@@ -135,8 +135,8 @@ fn process_selection(session: &OpenScenario, slot: Slot) -> Option<SelectedTarge
     let state = session.timeline().run().sim().state(slot);
     let target = match directory.role(slot)? {
         ActorRole::Etcd(_) => {
-            let of = session.timeline().run().plan().cluster.etcd;
-            return Some(SelectedTarget::Member { number, of, state });
+            let member_count = session.timeline().run().plan().cluster.etcd;
+            return Some(SelectedTarget::Member { number, of: member_count, state });
         }
         ActorRole::ApiServer(_) => format!("apiserver({number})"),
         ActorRole::Scheduler(_) => format!("scheduler({number})"),

@@ -51,7 +51,7 @@ fn apply_change_to_source(text: Option<&str>, change: &ForkChange) -> Option<Str
 
 impl UiState {
     pub(super) fn open_fork_menu(&mut self) {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let Some(session) = &self.session else { return };
         let now = session.now();
         let text = |key: DashboardText| Text::plain(key.text(lang));
@@ -144,7 +144,7 @@ impl UiState {
         let Some(session) = &self.session else { return Ok(()) };
         let overrides = &session.timeline().run().plan().cluster.settings;
         if let Some(error) = settings::check_assignment(overrides, name, value) {
-            return Err(format_diagnostic_line(&error, self.look.lang));
+            return Err(format_diagnostic_line(&error, self.display.lang));
         }
         let setting = settings::find(name).ok();
         let branch = format!("{}={value}", setting.as_ref().map_or(name, |setting| setting.flag));
@@ -172,13 +172,13 @@ impl UiState {
             session.continues = Some((from, session.current));
         }
         let args = [("number", (session.current + 1).to_string()), ("name", name)];
-        self.tell(Role::Mark, self.words().fill(DashboardText::Forked, &args));
+        self.notify(Role::Mark, self.words().fill(DashboardText::Forked, &args));
         Ok(())
     }
 
     /// Returns the numbered display name of a branch. The first branch has a default name.
     pub(super) fn branch_name(&self, number: usize) -> String {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let name = self.session.as_ref().and_then(|session| session.branches.get(number));
         let name = name.map(|branch| branch.name.clone()).unwrap_or_default();
         let name =
@@ -190,7 +190,7 @@ impl UiState {
     /// Returns a name short enough for a row label in a figure.
     fn short_branch_name(&self, number: usize) -> String {
         const MAX_NAME_CHARS: usize = 14;
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let branch = self.session.as_ref().and_then(|session| session.branches.get(number));
         match branch.map(|branch| branch.name.as_str()) {
             Some("") | None => DashboardText::FirstBranch.text(lang).to_owned(),
@@ -210,12 +210,12 @@ impl UiState {
         };
         let both = side(first).zip(side(second));
         both.map_or_else(Page::default, |(first, second)| {
-            branch_comparison_page([first, second], session.now(), self.look.lang)
+            branch_comparison_page([first, second], session.now(), self.display.lang)
         })
     }
 
     pub(super) fn open_branch_menu(&mut self) {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let Some(session) = &self.session else { return };
         let items = (0..session.branches.len()).map(|number| {
             let at = session.branches[number].timeline.cursor().at;
@@ -235,7 +235,7 @@ impl UiState {
 
     /// Switches branches, keeping the current time.
     pub(super) fn switch_to_branch(&mut self, number: usize) {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let Some(session) = &mut self.session else { return };
         if number >= session.branches.len() {
             return;
@@ -246,11 +246,11 @@ impl UiState {
         session.clear_branch_specific_targets();
         session.go_to_time(now);
         let name = self.branch_name(number);
-        self.tell(Role::Mark, DashboardText::OnBranch.fill(lang, &[("name", name)]));
+        self.notify(Role::Mark, DashboardText::OnBranch.fill(lang, &[("name", name)]));
     }
 
     pub(super) fn open_compare_menu(&mut self) {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let Some(session) = &self.session else { return };
         let mut items = Vec::new();
         for number in (0..session.branches.len()).filter(|number| *number != session.current) {
@@ -286,7 +286,7 @@ impl UiState {
     }
 
     pub(super) fn compare_with_moment(&mut self, name: &str, at: SimTime) {
-        let name = format!("{name} ({})", number_format::timestamp(self.look.lang, at));
+        let name = format!("{name} ({})", number_format::timestamp(self.display.lang, at));
         let Some(session) = &mut self.session else { return };
         session.stop();
         let probe = Box::new(session.timeline().scout(at));

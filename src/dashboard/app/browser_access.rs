@@ -33,7 +33,7 @@ impl App {
 
     /// Mutable access to the display options.
     pub fn display_options_mut(&mut self) -> &mut DisplayOptions {
-        &mut self.ui.look
+        &mut self.ui.display
     }
 
     /// The branch that is currently shown.
@@ -50,7 +50,8 @@ impl App {
 
     /// The playback speed as a localized label.
     pub fn speed_label(&self) -> Option<String> {
-        let (lang, hundredths) = (self.ui.look.lang, self.ui.session.as_ref()?.pace.hundredths());
+        let (lang, hundredths) =
+            (self.ui.display.lang, self.ui.session.as_ref()?.pace.hundredths());
         let facts = || DashboardText::PaceFacts.text(lang).to_owned();
         Some(hundredths.map_or_else(facts, |hundredths| format_speed(hundredths, lang)))
     }

@@ -63,7 +63,7 @@ impl UiState {
         session: &'s OpenScenario,
         focus: Focus,
     ) -> ViewContext<'s> {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let pane = session.pane_of(focus);
         let selection = selected_target(session, focus);
         let run = session.timeline().run();
@@ -73,8 +73,8 @@ impl UiState {
             seen: observation,
             known: session.timeline().known().seen().unwrap_or(observation),
             lang,
-            ascii: self.look.ascii,
-            tier: page_tier(self.look.size),
+            ascii: self.display.ascii,
+            tier: page_tier(self.display.size),
             chosen: selection,
             inside: pane.open_targets.last(),
             raw: pane.yaml.is_some(),
@@ -92,7 +92,7 @@ impl App {
         if let Some(session) = &mut self.ui.session {
             session.mark_time_reached();
         }
-        let options = self.ui.look;
+        let options = self.ui.display;
         let mut panels = self.build_panels();
         self.hide_countdowns(&mut panels);
         self.ui.fill_spare_space(&mut panels);
@@ -142,8 +142,8 @@ impl App {
     }
 
     fn build_overlay(&self, overlay: &PromptOverlay) -> OverlayView {
-        let empty =
-            DashboardText::NothingFits.fill(self.ui.look.lang, &[("word", overlay.typed.as_str())]);
+        let empty = DashboardText::NothingFits
+            .fill(self.ui.display.lang, &[("word", overlay.typed.as_str())]);
         let (page, selection) = overlay.page(&empty);
         let input = overlay.label.clone().map(|label| (label, overlay.typed.clone()));
         OverlayView {
@@ -190,11 +190,11 @@ impl App {
     fn visible_panels(&mut self, focus: Focus, in_exercise: bool) -> Vec<Focus> {
         let comparing =
             self.ui.session.as_ref().is_some_and(|session| session.comparison.is_some());
-        let tier = tier(self.ui.look.size);
+        let tier = tier(self.ui.display.size);
         // A comparison needs the full width for two values and a reason.
         if comparing && focus == Focus::Main
             || tier < SizeTier::Wide
-            || self.ui.look.projector.is_some()
+            || self.ui.display.projector.is_some()
         {
             return vec![focus];
         }
@@ -278,13 +278,13 @@ impl App {
 
     /// Whether the causes have their own column, with space for all known events.
     fn has_causes_column(&self, session: &OpenScenario) -> bool {
-        tier(self.ui.look.size) == SizeTier::Huge
+        tier(self.ui.display.size) == SizeTier::Huge
             && !self.exercises.is_open()
             && !session.has_notes()
     }
 
     fn build_panel(&mut self, focus: Focus) -> Panel {
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let page = self.page(focus);
         let (name, pane, active) = match &self.ui.session {
             None if focus == Focus::Task => {
@@ -338,7 +338,7 @@ impl App {
         if focus == Focus::Task {
             return Arc::new(self.exercises.task_page(&self.ui));
         }
-        if focus == Focus::Why && tier(self.ui.look.size) >= SizeTier::Wide {
+        if focus == Focus::Why && tier(self.ui.display.size) >= SizeTier::Wide {
             // The causes page takes its target from the main page, so build that first.
             self.page(Focus::Main);
         }
@@ -395,7 +395,7 @@ impl App {
                 (Some(ComparisonBase::Moment(name, _)), Focus::Main) => Some((name.clone(), 0)),
                 (Some(_), Focus::Lesson | Focus::Why | Focus::Task) | (None, _) => None,
             },
-            options: (self.ui.look.lang, self.ui.look.ascii, self.ui.look.size),
+            options: (self.ui.display.lang, self.ui.display.ascii, self.ui.display.size),
         })
     }
 
@@ -457,7 +457,7 @@ impl App {
             }
             pane.selection(page)?.target().cloned()
         };
-        let always = tier(self.ui.look.size) >= SizeTier::Wide;
+        let always = tier(self.ui.display.size) >= SizeTier::Wide;
         session.explained.clone().or_else(|| if always { selection() } else { None })
     }
 
@@ -467,13 +467,13 @@ impl App {
         other: &ComparisonBase,
         cx: &ViewContext<'_>,
     ) -> Page {
-        let now = number_format::timestamp(self.ui.look.lang, session.now());
+        let now = number_format::timestamp(self.ui.display.lang, session.now());
         if let Some(other) = session.outcome_comparison_branch() {
             return self.ui.outcome_comparison_page(session, other);
         }
         match other {
-            ComparisonBase::Moment(name, then) => {
-                let diff = compare(then, cx.seen);
+            ComparisonBase::Moment(name, baseline) => {
+                let diff = compare(baseline, cx.seen);
                 compare_page(cx, (name, &now), &diff)
             }
             ComparisonBase::Branch(number) => {

@@ -22,7 +22,7 @@ impl App {
             Command::Help => self.ui.open_help(),
             Command::Palette => self.ui.open_command_palette(),
             Command::Theme => self.next_theme(),
-            Command::Ascii => self.ui.look.ascii = !self.ui.look.ascii,
+            Command::Ascii => self.ui.display.ascii = !self.ui.display.ascii,
             Command::Motion => self.toggle_animation(),
             Command::Projector => self.toggle_projector_mode(),
             Command::Language => self.switch_language(),
@@ -85,7 +85,7 @@ impl App {
         }
     }
 
-    /// In the task panel these commands refer to the verdict, where it has something to show.
+    /// In the task panel, these commands act on the verdict when applicable.
     fn task_command(&mut self, command: Command) {
         let App { ui, exercises, .. } = self;
         if command == Command::Goto && exercises.selected_check_has_time(ui) {
@@ -102,7 +102,7 @@ impl App {
     }
 
     fn switch_language(&mut self) {
-        self.ui.look.lang = match self.ui.look.lang {
+        self.ui.display.lang = match self.ui.display.lang {
             Lang::Tr => Lang::En,
             Lang::En => Lang::Tr,
         };
@@ -111,39 +111,39 @@ impl App {
     }
 
     fn next_theme(&mut self) {
-        let lang = self.ui.look.lang;
-        self.ui.look.theme = self.ui.look.theme.next();
-        let name = self.ui.look.theme.name.template(lang);
+        let lang = self.ui.display.lang;
+        self.ui.display.theme = self.ui.display.theme.next();
+        let name = self.ui.display.theme.name.template(lang);
         self.tell(Role::Accent, DashboardText::ThemeIs.fill(lang, &[("name", name)]));
     }
 
     fn toggle_animation(&mut self) {
-        self.ui.look.still = !self.ui.look.still;
+        self.ui.display.still = !self.ui.display.still;
         let message =
-            if self.ui.look.still { DashboardText::MotionOff } else { DashboardText::MotionOn };
-        self.tell(Role::Accent, message.text(self.ui.look.lang));
+            if self.ui.display.still { DashboardText::MotionOff } else { DashboardText::MotionOn };
+        self.tell(Role::Accent, message.text(self.ui.display.lang));
     }
 
     fn toggle_projector_mode(&mut self) {
-        let message = if let Some(previous) = self.ui.look.projector.take() {
-            self.ui.look.theme = previous;
+        let message = if let Some(previous) = self.ui.display.projector.take() {
+            self.ui.display.theme = previous;
             DashboardText::ProjectorOff
         } else {
-            self.ui.look.projector = Some(self.ui.look.theme);
-            if self.ui.look.theme.has_colours() {
-                self.ui.look.theme = Theme::projected();
+            self.ui.display.projector = Some(self.ui.display.theme);
+            if self.ui.display.theme.has_colours() {
+                self.ui.display.theme = Theme::projected();
             }
             if let Some(session) = self.ui.session.as_mut().filter(|session| session.view != 0) {
                 session.show_view(0);
             }
             DashboardText::ProjectorOn
         };
-        self.tell(Role::Accent, message.text(self.ui.look.lang));
+        self.tell(Role::Accent, message.text(self.ui.display.lang));
     }
 
     /// Executes a command that needs an open scenario.
     fn execute_session_command(&mut self, command: Command) {
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let in_exercise = self.exercises.is_open();
         let Some(session) = &mut self.ui.session else {
             let message = match in_exercise {

@@ -29,7 +29,7 @@ impl UiState {
     }
 
     pub(super) fn open_help(&mut self) {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let mut items = Vec::new();
         for row in BINDINGS {
             let description = Text::plain(row.help.template(lang));

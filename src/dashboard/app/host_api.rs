@@ -39,7 +39,7 @@ impl App {
 
     /// Shows a notice until the next key press.
     pub fn tell(&mut self, role: Role, text: impl Into<String>) {
-        self.ui.tell(role, text);
+        self.ui.notify(role, text);
     }
 
     /// Whether playback is running.
@@ -56,7 +56,7 @@ impl App {
     ///
     /// Errors: the exercise does not exist or its definition is invalid.
     pub fn sit(&mut self, id: &str) -> Result<(), String> {
-        self.exercises.sit(&mut self.ui, &mut self.kubectl, id)
+        self.exercises.open(&mut self.ui, &mut self.kubectl, id)
     }
 
     /// Sets the exercise revision detected from the learner's folder. Call this before grading.
@@ -67,12 +67,12 @@ impl App {
 
     /// Handles a grading update. The host drops updates for an exercise that is no longer open.
     pub fn news(&mut self, update: GradingUpdate) {
-        self.exercises.news(&mut self.ui, &mut self.kubectl, update);
+        self.exercises.on_grading_update(&mut self.ui, &mut self.kubectl, update);
     }
 
     /// Returns the name that the answer file `file` uses for a question of the open exercise.
     pub fn question_in<'a>(&'a self, name: &'a str, file: &str) -> &'a str {
-        self.exercises.question_in(name, file)
+        self.exercises.question_name(name, file)
     }
 
     /// The exercise progress, for the host to save.
@@ -124,10 +124,10 @@ impl App {
 
     /// Whether a seek is in progress.
     pub fn is_chasing(&self) -> bool {
-        self.lessons.is_chasing(&self.ui)
+        self.lessons.is_seeking(&self.ui)
     }
 
-    /// The id of the chapter that the guided path is in.
+    /// The ID of the open chapter.
     #[doc(hidden)]
     pub fn open_chapter_id(&self) -> Option<&str> {
         self.lessons.open_chapter_id()

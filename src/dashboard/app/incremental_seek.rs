@@ -333,7 +333,7 @@ impl UiState {
     pub(super) fn apply_update(&mut self, update: PlaybackUpdate) -> bool {
         if let Some(message) = &update.message {
             let (role, text) = self.format_seek_message(message);
-            self.tell(role, text);
+            self.notify(role, text);
         }
         if let Some((lines, query)) = update.seeds {
             self.show_seed_results(&lines, &query);
@@ -361,7 +361,7 @@ impl UiState {
         if was_seeking {
             let (role, text) = self
                 .format_seek_message(&SeekMessage::Key(Role::Warning, DashboardText::StoppedHere));
-            self.tell(role, text);
+            self.notify(role, text);
         }
         was_playing || was_seeking
     }
@@ -381,7 +381,7 @@ impl App {
     ///
     /// Errors: a message that explains why the query is invalid.
     pub(super) fn go_to_query(&mut self, query: &str) -> Result<(), String> {
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let selected = self.selected_target();
         let Some(session) = &mut self.ui.session else { return Ok(()) };
         let marks = session.marks();

@@ -66,7 +66,7 @@ impl App {
             return self.scroll_task_page(press.key == Key::PageDown);
         }
         let command = self.ui.keys.command_of(press);
-        let command = if self.ui.look.projector.is_some() {
+        let command = if self.ui.display.projector.is_some() {
             projector_arrow_command(press).or(command)
         } else {
             command
@@ -162,7 +162,7 @@ impl App {
     /// The rows between the prompt's title and its input line.
     pub(super) fn output_rows(&self) -> usize {
         // The step indicator of the guided path takes a row.
-        let rows = self.ui.look.size.1.saturating_sub(u16::from(self.lessons.is_active()));
+        let rows = self.ui.display.size.1.saturating_sub(u16::from(self.lessons.is_active()));
         usize::from(console_rows(rows).0.saturating_sub(2))
     }
 }

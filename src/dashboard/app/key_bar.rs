@@ -14,8 +14,8 @@ use super::ui_state::UiState;
 impl UiState {
     /// A hint for a key that cannot be rebound.
     pub(super) fn fixed_hint(&self, key: &str, label: impl TextKey) -> KeyHint {
-        let symbols = if self.look.ascii && key == "↑↓" { "^v" } else { key };
-        let label = label.text(self.look.lang).to_owned();
+        let symbols = if self.display.ascii && key == "↑↓" { "^v" } else { key };
+        let label = label.text(self.display.lang).to_owned();
         KeyHint { key: symbols.to_owned(), said: key.to_owned(), word: label }
     }
 
@@ -31,9 +31,9 @@ impl UiState {
             label
         };
         let label = label.or(binding_of(command)?.bar)?;
-        let label = label.template(self.look.lang).to_owned();
+        let label = label.template(self.display.lang).to_owned();
         let key_label = |ascii: bool| self.keys.on_bar(command, ascii);
-        Some(KeyHint { key: key_label(self.look.ascii)?, said: key_label(true)?, word: label })
+        Some(KeyHint { key: key_label(self.display.ascii)?, said: key_label(true)?, word: label })
     }
 }
 
@@ -61,7 +61,7 @@ impl App {
     }
 
     fn panel_key_hints(&self) -> Vec<KeyHint> {
-        if self.ui.look.projector.is_some()
+        if self.ui.display.projector.is_some()
             && self.ui.overlay.is_none()
             && self.ui.session.is_some()
         {
@@ -148,8 +148,8 @@ impl App {
                 // Put the lesson key early, so that it fits even on a narrow bar.
                 if self.next_panel() == Some(Focus::Lesson) {
                     commands.retain(|command| *command != Command::Panel);
-                    let why = commands.iter().position(|command| *command == Command::Why);
-                    commands.insert(why.map_or(0, |why| why + 1), Command::Panel);
+                    let why_index = commands.iter().position(|command| *command == Command::Why);
+                    commands.insert(why_index.map_or(0, |why_index| why_index + 1), Command::Panel);
                 }
                 let commands = commands.into_iter();
                 // If a page is open, list the key that closes it first.
@@ -173,7 +173,7 @@ impl App {
             ("↓", command_labels::OUT_BAR),
         ];
         let hint = |(key, label): (&str, LocalizedText)| {
-            let label = label.template(self.ui.look.lang).to_owned();
+            let label = label.template(self.ui.display.lang).to_owned();
             KeyHint { key: key.to_owned(), said: key.to_owned(), word: label }
         };
         // If exiting has no key binding, show its palette command.
@@ -181,7 +181,7 @@ impl App {
             .command_hint(Command::Projector, Some(command_labels::PROJECTOR_BAR))
             .or_else(|| {
                 let palette = self.ui.keys.on_bar(Command::Palette, true)?;
-                let key = palette + command_labels::PROJECTOR.0.template(self.ui.look.lang);
+                let key = palette + command_labels::PROJECTOR.0.template(self.ui.display.lang);
                 Some(hint((&key, command_labels::PROJECTOR_BAR)))
             });
         let entries = self.command_hint(Command::Play, None).into_iter().chain(end);
@@ -213,7 +213,7 @@ impl App {
             let key = self.ui.keys.on_bar(Command::Help, ascii);
             key.unwrap_or_else(|| self.words().key(Command::Help))
         };
-        let label = command_labels::MORE_BAR.template(self.ui.look.lang).to_owned();
-        KeyHint { key: key_label(self.ui.look.ascii), said: key_label(true), word: label }
+        let label = command_labels::MORE_BAR.template(self.ui.display.lang).to_owned();
+        KeyHint { key: key_label(self.ui.display.ascii), said: key_label(true), word: label }
     }
 }

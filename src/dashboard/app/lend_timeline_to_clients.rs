@@ -95,7 +95,7 @@ impl OpenScenario {
         }
     }
 
-    /// Moves the current timeline to a new branch, and puts `previous` in its place.
+    /// Moves the current timeline to a new branch and restores `previous` on the old one.
     pub(super) fn branch_off(&mut self, mut previous: Timeline, name: &str) {
         let from = self.current;
         previous.take_bookmarks_of(self.timeline());

@@ -1,5 +1,5 @@
-//! Shows a chapter beside the run: opens on its text, asks a question before an event occurs, and
-//! hides the answer until then.
+//! Shows a chapter next to the run, asks for a prediction before an event, and hides the answer until the
+//! event occurs.
 
 use std::sync::Arc;
 
@@ -53,7 +53,7 @@ impl OpenScenario {
         (has_passage && self.now() == SimTime::ZERO && to > SimTime::ZERO).then_some(to)
     }
 
-    /// Calls `with_lesson_reader` with the state of the chapter at the cursor.
+    /// Calls the closure with the chapter's state at the cursor.
     pub(super) fn with_lesson_reader<T>(
         &self,
         words: MessageFormatter<'_>,
@@ -134,7 +134,7 @@ impl UiState {
     }
 
     pub(super) fn translate_lesson(&mut self) {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let Some(session) = self.session.as_mut().filter(|session| session.lesson_source.1 != lang)
         else {
             return;
@@ -152,7 +152,7 @@ impl UiState {
 
     /// Whether the screen is too narrow to show the text and the diagram side by side.
     fn is_narrow(&self) -> bool {
-        tier(self.look.size) < SizeTier::Wide
+        tier(self.display.size) < SizeTier::Wide
     }
 
     /// Switches from the text to the view, so that playback is visible on a narrow screen.
@@ -177,12 +177,12 @@ impl UiState {
         });
         let Some(text) = summary.filter(|text| !text.is_empty()) else { return false };
         let text = words.fill(DashboardText::LessonMore, &[("text", text)]);
-        self.tell(Role::Mark, text);
+        self.notify(Role::Mark, text);
         true
     }
 
     pub(super) fn prompt_for_prediction(&mut self, name: &str) {
-        let (lang, words) = (self.look.lang, self.words());
+        let (lang, words) = (self.display.lang, self.words());
         let read = |session: &OpenScenario| {
             session
                 .with_lesson_reader(words, |reading| Some((reading.question()?, reading.came())))?
@@ -214,7 +214,7 @@ impl UiState {
     pub(super) fn submit_prediction(&mut self, name: &str, typed: &str) -> Result<(), String> {
         let number = typed.trim().replace(',', ".");
         let span = number.parse::<Duration>().or_else(|_| format!("{number}s").parse());
-        let span = span.map_err(|_| DashboardText::BetWrong.text(self.look.lang).to_owned())?;
+        let span = span.map_err(|_| DashboardText::BetWrong.text(self.display.lang).to_owned())?;
         if let Some(session) = &mut self.session {
             session.predictions.insert(name.to_owned(), span.0);
             session.play();
@@ -234,7 +234,7 @@ impl App {
             .is_some_and(|overlay| matches!(overlay.kind, PromptKind::Prediction(_)));
         let is_read = panels.iter().any(|panel| panel.focus == Focus::Lesson);
         let is_guessing = is_asked || is_read && self.pending_prediction().is_some();
-        let mut headline = DashboardText::BetHead.text(self.ui.look.lang).to_owned();
+        let mut headline = DashboardText::BetHead.text(self.ui.display.lang).to_owned();
         for panel in panels.iter_mut().filter(|panel| is_guessing && panel.page.picture().is_some())
         {
             let page = Arc::make_mut(&mut panel.page);

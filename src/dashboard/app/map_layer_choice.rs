@@ -12,11 +12,11 @@ use super::ui_state::UiState;
 impl UiState {
     /// Opens the next layer like a detail page, so closing it restores automatic layer selection.
     pub(super) fn next_layer(&mut self) {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let Some(session) = self.session.as_deref() else { return };
         let mut cx = self.view_context(session, Focus::Main);
         if cx.run.plan().by_hand.is_some() {
-            return self.tell(Role::Unknown, W::OnlyMachines.text(lang));
+            return self.notify(Role::Unknown, W::OnlyMachines.text(lang));
         }
         let opened = &session.panes[0].open_targets;
         let selected = LayerKind::ALL.into_iter().find(|topic| opened.contains(&topic.target()));
@@ -35,6 +35,6 @@ impl UiState {
         (session.focus, session.comparison) = (Focus::Main, None);
         session.panes[0].close_all();
         session.panes[0].open(next.target());
-        self.tell(Role::Accent, W::Chosen.fill(lang, &[("name", next.label().text(lang))]));
+        self.notify(Role::Accent, W::Chosen.fill(lang, &[("name", next.label().text(lang))]));
     }
 }

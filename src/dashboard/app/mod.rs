@@ -8,7 +8,7 @@
 //! [`App`] routes input to four parts and builds the screen from them. Each part may use only those
 //! before it: `ui_state`, `kubectl_prompt`, `exercises`, `lessons`. The last three have private fields.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `ui_state` | the shared state: display options, open scenario, overlay, effects |
 //! | `kubectl_prompt` | the kubectl prompt |
@@ -21,21 +21,21 @@
 //! | `incremental_seek` `seek_to_fact` | incremental seeking; seeking to facts |
 //! | `selection` | navigation and selection within a page |
 //! | `prompt_overlay` | the prompt overlay: an input line and a list of choices |
-//! | `prompt_actions` | actions on the answer to a prompt |
+//! | `prompt_actions` | handling of submitted prompts |
 //! | `command_palette` | the command palette and the help; the effective keys |
 //! | `goto_parser` | parsing of a typed position in time |
 //! | `branches` | forks and comparisons |
 //! | `election_playback` | playback of a Raft election |
 //! | `traffic_animation` | animation of the picture during playback |
 //! | `display_options` | display options |
-//! | `lesson_reader` | a chapter beside the run |
+//! | `lesson_reader` | the lesson panel |
 //! | `action_menu` | the action menu of the selected item |
 //! | `map_layer_choice` | cycling through the map's layers |
-//! | `menu_kubectl_equivalents` | the kubectl line of each action in that menu |
-//! | `lend_timeline_to_clients` `serving` | lending the timeline to API clients; the state of `:serve` |
-//! | `side_panel_content` | previews in the space that a page leaves |
+//! | `menu_kubectl_equivalents` | the kubectl equivalents of menu actions |
+//! | `lend_timeline_to_clients` `serving` | timeline access for API clients; the state of `:serve` |
+//! | `side_panel_content` | previews shown in unused page space |
 //! | `browser_access` | buttons and links of the browser |
-//! | `headline` | the headline of the frame, and what replaces it |
+//! | `headline` | headline selection and overrides |
 //! | `build_screen` `screen_frame` `key_bar` | builds the screen; the header; the key bar |
 
 mod action_menu;
@@ -198,12 +198,12 @@ impl App {
 
     /// The current display options.
     pub fn look(&self) -> DisplayOptions {
-        self.ui.look
+        self.ui.display
     }
 
     /// Sets the terminal size.
     pub fn resize(&mut self, columns: u16, rows: u16) {
-        self.ui.look.size = (columns, rows);
+        self.ui.display.size = (columns, rows);
     }
 
     /// Whether any effects are pending.

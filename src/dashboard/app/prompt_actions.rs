@@ -1,4 +1,4 @@
-//! Acts on the user's answer to a prompt.
+//! Handles submitted prompts and menu selections.
 
 use crate::api::Kind;
 use crate::dashboard::default_key_bindings::Command;
@@ -48,10 +48,10 @@ pub(super) enum MenuAction {
 impl UiState {
     pub(super) fn show_seed_results(&mut self, lines: &[SeedLine], query: &str) {
         const BAR_WIDTH: u64 = 40;
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let Some(session) = &self.session else { return };
         let end = session.timeline().end().as_nanos().max(1);
-        let ascii = self.look.ascii;
+        let ascii = self.display.ascii;
         let (yes, no) = if ascii { ('#', '.') } else { ('█', '·') };
         let rows = lines.iter().map(|line| {
             let column_at = |at: SimTime| at.as_nanos().saturating_mul(BAR_WIDTH) / end;
@@ -178,7 +178,7 @@ impl App {
     ///
     /// Errors: a message that explains why the input is invalid.
     fn handle_prompt_input(&mut self, kind: &PromptKind, input: &str) -> Result<(), String> {
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         match kind {
             PromptKind::Goto => self.go_to_query(input),
             PromptKind::Action => self.run_typed_action(input),
@@ -300,7 +300,7 @@ impl App {
         match kind {
             PromptKind::Settings => self.ui.open_settings_menu(),
             PromptKind::Setting(name) => {
-                let label = DashboardText::ValueLabel.text(self.ui.look.lang);
+                let label = DashboardText::ValueLabel.text(self.ui.display.lang);
                 self.ui.open_prompt_with_title(
                     PromptKind::Setting(name.clone()),
                     &name,
@@ -313,7 +313,7 @@ impl App {
                         ("default", setting.default.clone()),
                         ("source", setting.source.to_owned()),
                     ];
-                    let text = DashboardText::DefaultIs.fill(self.ui.look.lang, &args);
+                    let text = DashboardText::DefaultIs.fill(self.ui.display.lang, &args);
                     overlay.text = vec![Text::new(Role::Faint, text)];
                 }
                 self.ui.prefill(input);
@@ -357,7 +357,7 @@ impl App {
 
     /// Runs an action at the cursor. The original run is kept as a separate branch.
     fn run_typed_action(&mut self, source: &str) -> Result<(), String> {
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let Some(session) = &self.ui.session else { return Ok(()) };
         let action = parse_live_action(source, &session.current_cluster_state(), lang)?;
         if has_comment(source) {
@@ -372,7 +372,7 @@ impl App {
 
     /// Executes the `apply` action requested by [`Effect::Apply`]. Errors are shown as a notice.
     pub fn apply(&mut self, source: &str, sources: &dyn Sources) {
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let Some(session) = &self.ui.session else { return };
         let result = action_with_objects(source, &session.name, sources, lang);
         let result = result.and_then(|(action, objects)| {
@@ -397,14 +397,14 @@ impl App {
         }
         session.saved = false;
         session.timeline_mut().act(action);
-        self.tell(Role::Act, DashboardText::Did.fill(self.ui.look.lang, &[("words", source)]));
+        self.tell(Role::Act, DashboardText::Did.fill(self.ui.display.lang, &[("words", source)]));
         Ok(())
     }
 
     /// Evaluates a predicate on 20 seeds and shows a timeline for each.
     fn query_across_seeds(&mut self, query: &str) -> Result<(), String> {
         const SEEDS: u64 = 20;
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let selected = self.selected_target();
         let Some(session) = &mut self.ui.session else { return Ok(()) };
         if session.is_large() {

@@ -214,7 +214,7 @@ impl UiState {
         label: Option<DashboardText>,
         items: Vec<MenuItem>,
     ) {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let label = label.map(|label| label.text(lang));
         self.open_prompt_with_title(kind, title.text(lang), label, items);
     }
@@ -307,7 +307,7 @@ impl UiState {
         self.set_prompt_help(DashboardText::GotoHow);
         // The frame shows neither the step nor the seed, so add them to the title.
         if let (Some(session), Some(overlay)) = (&self.session, &mut self.overlay) {
-            let (run, lang) = (session.timeline().run(), self.look.lang);
+            let (run, lang) = (session.timeline().run(), self.display.lang);
             let step = DashboardText::TopStep.fill(lang, &[("step", run.steps().to_string())]);
             let seed = DashboardText::TopSeed.fill(lang, &[("seed", run.sim().seed().to_string())]);
             overlay.title = format!("{} · {step} · {seed}", overlay.title);
@@ -339,7 +339,7 @@ impl UiState {
 
     /// The timeline's marks as menu items.
     fn mark_items(&self) -> Vec<MenuItem> {
-        let (lang, ascii) = (self.look.lang, self.look.ascii);
+        let (lang, ascii) = (self.display.lang, self.display.ascii);
         let Some(session) = &self.session else { return Vec::new() };
         let marks = session.visible_marks();
         let item = |mark: &crate::lab::TimeMarker| {
@@ -366,14 +366,14 @@ impl UiState {
     }
 
     pub(super) fn open_save_prompt(&mut self) {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let Some(session) = &self.session else { return };
         if !session.is_changed() {
-            self.tell(Role::Unknown, self.words().text(DashboardText::NothingToSave));
+            self.notify(Role::Unknown, self.words().text(DashboardText::NothingToSave));
             return;
         }
         if session.branches[session.current].text.is_none() {
-            self.tell(Role::Unknown, DashboardText::NoScenarioText.text(lang));
+            self.notify(Role::Unknown, DashboardText::NoScenarioText.text(lang));
             return;
         }
         let name = format!("{}-oturum.ron", super::open_scenario_state::short_name(&session.name));
@@ -388,7 +388,7 @@ impl UiState {
 
     pub(super) fn open_seeds_prompt(&mut self) {
         if self.session.as_ref().is_some_and(|session| session.is_large()) {
-            self.tell(Role::Unknown, DashboardText::TooLargeForSeeds.text(self.look.lang));
+            self.notify(Role::Unknown, DashboardText::TooLargeForSeeds.text(self.display.lang));
             return;
         }
         self.open_prompt(
@@ -402,7 +402,7 @@ impl UiState {
 
     pub(super) fn format_current_time(&self) -> String {
         let now = self.session.as_ref().map_or(SimTime::ZERO, |session| session.now());
-        number_format::timestamp(self.look.lang, now)
+        number_format::timestamp(self.display.lang, now)
     }
 
     /// A hint must not cover the explanation of a solved exercise or an error in the file.

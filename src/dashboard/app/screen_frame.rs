@@ -13,7 +13,7 @@ use super::open_scenario_state::OpenScenario;
 
 impl App {
     pub(super) fn top_bar_text(&self) -> Text {
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let Some(session) = &self.ui.session else {
             let title = if self.exercises.is_open() {
                 self.exercises.no_run_message().text(lang)
@@ -31,7 +31,7 @@ impl App {
         } else {
             (DashboardText::StateStands, Role::Waiting, ["❚❚", "||"])
         };
-        let icon = icons[usize::from(self.ui.look.ascii)];
+        let icon = icons[usize::from(self.ui.display.ascii)];
         let pace = match session.pace.hundredths() {
             None => DashboardText::PaceFacts.text(lang).to_owned(),
             Some(hundredths) => format_speed(hundredths, lang),
@@ -79,13 +79,13 @@ impl App {
         }
         if session.is_seeking() {
             let label =
-                DashboardText::StateChasing.text(self.ui.look.lang).trim_end_matches([' ', '·']);
+                DashboardText::StateChasing.text(self.ui.display.lang).trim_end_matches([' ', '·']);
             title = title.and(Role::Faint, format!(" · {label}"));
         } else if session.playing
             && let Some(hundredths) = session.pace.hundredths()
         {
             title = title
-                .and(Role::Faint, format!(" · {}", format_speed(hundredths, self.ui.look.lang)));
+                .and(Role::Faint, format!(" · {}", format_speed(hundredths, self.ui.display.lang)));
         }
         title
     }
@@ -95,7 +95,7 @@ impl App {
         let tab = |(index, view): (usize, &View)| Tab {
             key: view.key,
             view: index,
-            name: view.name.template(self.ui.look.lang).to_owned(),
+            name: view.name.template(self.ui.display.lang).to_owned(),
             here: index == session.view,
         };
         // A view without a key binding gets a tab only while it is active.

@@ -220,12 +220,12 @@ impl OpenScenario {
 impl UiState {
     /// Seeks to the next or previous fact whose description matches the filter.
     pub(super) fn seek_to_match(&mut self, forward: bool) {
-        let lang = self.look.lang;
+        let lang = self.display.lang;
         let Some(session) = &mut self.session else { return };
         session.stop();
         let filter = session.focused_pane_mut().filter.clone();
         if filter.text.trim().is_empty() {
-            self.tell(Role::Unknown, self.words().text(DashboardText::FilterFirst));
+            self.notify(Role::Unknown, self.words().text(DashboardText::FilterFirst));
             return;
         }
         let (origin, next) =

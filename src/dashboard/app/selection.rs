@@ -102,7 +102,7 @@ impl App {
 
     /// Scrolls the task by almost a full screen.
     pub(super) fn scroll_task_page(&mut self, is_down: bool) {
-        let (page, size) = (self.exercises.task_page(&self.ui), self.ui.look.size);
+        let (page, size) = (self.exercises.task_page(&self.ui), self.ui.display.size);
         let pane = match &mut self.ui.session {
             Some(session) => session.focused_pane_mut(),
             None => self.standalone_pane(),
@@ -113,7 +113,7 @@ impl App {
         pane.selected = stop.or(pane.selected.take());
     }
 
-    /// The pane of the only panel while no run is open.
+    /// The pane used when no run is open.
     pub(super) fn standalone_pane(&mut self) -> &mut Pane {
         self.exercises.task_pane_mut().unwrap_or(&mut self.ui.home)
     }
@@ -140,7 +140,7 @@ impl App {
             return self.exercises.activate_task_item(&mut self.ui, &mut self.kubectl);
         }
         let Some(target) = self.selected_target() else {
-            self.tell(Role::Unknown, DashboardText::NothingChosen.text(self.ui.look.lang));
+            self.tell(Role::Unknown, DashboardText::NothingChosen.text(self.ui.display.lang));
             return;
         };
         let Some(session) = &mut self.ui.session else {
@@ -180,7 +180,7 @@ impl App {
         if self.ui.stop_playback() {
             return;
         }
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         match &mut self.ui.session {
             Some(session) if !session.leaving => {
                 session.leaving = true;
@@ -228,7 +228,7 @@ impl App {
                 } else {
                     // Ask for confirmation, since one extra key press would lose the timeline position.
                     session.leaving = true;
-                    self.tell(Role::Unknown, DashboardText::LeaveHow.text(self.ui.look.lang));
+                    self.tell(Role::Unknown, DashboardText::LeaveHow.text(self.ui.display.lang));
                 }
             }
         }
@@ -239,7 +239,7 @@ impl App {
         let is_reading = self.exercises.is_task_focused(&self.ui)
             || self.ui.session.as_ref().is_some_and(|session| session.focus == Focus::Lesson);
         let target = if is_reading { self.main_selection() } else { self.selected_target() };
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let Some(session) = &mut self.ui.session else { return };
         // On a detail page with no selected row, explain the page's subject.
         let target = target.or_else(|| session.focused_pane_mut().open_targets.last().cloned());
@@ -256,7 +256,7 @@ impl App {
     /// Shows the selected object as YAML, defaulting to the object whose detail page is open.
     pub(super) fn show_yaml(&mut self) {
         let selected = self.selected_target();
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let Some(session) = &mut self.ui.session else { return };
         let is_object = |target: &Target| OpenScenario::object_of(target).is_some();
         let pane = session.focused_pane_mut();
@@ -275,7 +275,7 @@ impl App {
 
     /// Describes the current screen and suggests what to try.
     pub(super) fn show_screen_hint(&mut self) {
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let hint = match &self.ui.session {
             None => DashboardText::HintHome.pair(),
             Some(session) if session.outcome_comparison_branch().is_some() => {
@@ -306,7 +306,7 @@ impl App {
 
     fn open_builtin_scenario(&mut self, scenario: &str, lesson: Option<&str>) {
         let (opened, lesson) =
-            (load_builtin_scenario(scenario, self.ui.look.lang), lesson.map(str::to_owned));
+            (load_builtin_scenario(scenario, self.ui.display.lang), lesson.map(str::to_owned));
         if let Err(error) = opened.and_then(|opened| self.open(LoadedScenario { lesson, ..opened }))
         {
             self.tell(Role::Bad, error);

@@ -25,10 +25,9 @@ const MIN_EXTENSION: Span = Span::mins(10);
 /// Limited because the dashboard keeps all observations in memory.
 const MAX_END_TIME: SimTime = SimTime::from_secs(4 * 3600);
 
-/// A running server.
 #[derive(Debug)]
 pub(super) struct ServerSession {
-    /// The URL.
+    /// The server's URL.
     server: String,
     /// The kubeconfig's file name in the working directory.
     file: String,
@@ -79,7 +78,7 @@ impl App {
         if let Some(session) = &mut self.ui.session {
             (session.is_served, session.snapshot) = (false, None);
         }
-        self.tell(Role::Mark, KubectlPromptText::ServeEnded.text(self.ui.look.lang));
+        self.tell(Role::Mark, KubectlPromptText::ServeEnded.text(self.ui.display.lang));
     }
 
     /// Calls `pump` with the timeline and whether it was rewound or changed branch since the last call. Does
@@ -92,7 +91,7 @@ impl App {
             return false;
         };
         let is_rewound = serving.position.is_some_and(|last| self.ui.is_rewound_since(last));
-        let name = KubectlPromptText::ClientsBranch.text(self.ui.look.lang);
+        let name = KubectlPromptText::ClientsBranch.text(self.ui.display.lang);
         let Some(session) = &mut self.ui.session else { return false };
         session.is_served = true;
         let is_extended = session.extend(name);
@@ -116,7 +115,7 @@ impl App {
         u32::try_from(hundredths.unwrap_or(0) / 100).unwrap_or(u32::MAX).max(1)
     }
 
-    /// Starts the server, or shows again how to reach it.
+    /// Starts the server, or shows its connection details if it is already running.
     pub(super) fn request_server_start(&mut self) {
         if self.is_served() { self.show_server() } else { self.ui.effects.push(Effect::Serve) }
     }
@@ -132,11 +131,11 @@ impl App {
     /// For example, `serving 127.0.0.1:40123`.
     pub(super) fn server_status_text(&self) -> Option<String> {
         let address = self.ui.server.as_ref()?.server.trim_start_matches("https://");
-        Some(KubectlPromptText::Serving.fill(self.ui.look.lang, &[("address", address)]))
+        Some(KubectlPromptText::Serving.fill(self.ui.display.lang, &[("address", address)]))
     }
 
     fn show_server(&mut self) {
-        let (lang, Some(serving)) = (self.ui.look.lang, &self.ui.server) else { return };
+        let (lang, Some(serving)) = (self.ui.display.lang, &self.ui.server) else { return };
         let ready = ServeCommandText::Ready.fill(lang, &[("server", &serving.server)]);
         let help = self.words().fill(KubectlPromptText::ServeUsage, &[("file", &serving.file)]);
         let text = format!("{ready}\n\n{}\n\n{help}", serving.lines.join("\n"));
@@ -144,7 +143,7 @@ impl App {
     }
 
     fn notify_last_action(&mut self) {
-        let lang = self.ui.look.lang;
+        let lang = self.ui.display.lang;
         let last =
             self.ui.session.as_ref().and_then(|session| session.timeline().actions().iter().last());
         let Some((_, last)) = last else { return };

@@ -21,13 +21,16 @@ impl UiState {
         let is_verdict = VIEWS[session.view].id == "verdict";
         // The messages view gets them only on a wide screen.
         let is_messages =
-            VIEWS[session.view].id == "messages" && tier(self.look.size) < SizeTier::Wide;
+            VIEWS[session.view].id == "messages" && tier(self.display.size) < SizeTier::Wide;
         let is_plain = is_messages
-            || self.look.projector.is_some()
+            || self.display.projector.is_some()
             || session.comparison.is_some()
             || is_verdict;
         let has_picture = panels.iter().any(|panel| panel.page.picture().is_some());
-        if tier(self.look.size) < SizeTier::Normal || is_plain || has_picture || session.is_large()
+        if tier(self.display.size) < SizeTier::Normal
+            || is_plain
+            || has_picture
+            || session.is_large()
         {
             return;
         }

@@ -19,10 +19,10 @@ const TRAVEL_FRAMES: u64 = 4;
 #[derive(Clone, Debug, Default)]
 pub(super) struct TrafficAnimation {
     /// The real time spent in playback.
-    played: Span,
+    elapsed: Span,
     /// Whether the user reached this time by single-stepping.
     pub(super) stepped: bool,
-    /// When the last heartbeat of each node was sent, and the frame in which that was seen.
+    /// Each node's last heartbeat time, and the frame in which it was observed.
     heartbeats: OrderedMap<Str, (SimTime, u64)>,
     /// Each node's pod count, and the frame in which its last pod was added.
     assignments: OrderedMap<Str, (usize, u64)>,
@@ -32,12 +32,12 @@ impl TrafficAnimation {
     /// Returns true if a new frame is due.
     pub(super) fn advance(&mut self, span: Span) -> bool {
         let before = self.frame();
-        self.played += span;
+        self.elapsed += span;
         self.frame() != before
     }
 
     fn frame(&self) -> u64 {
-        self.played.as_nanos() / FRAME_DURATION.as_nanos()
+        self.elapsed.as_nanos() / FRAME_DURATION.as_nanos()
     }
 
     /// Records the heartbeats and new pods since the last call.
@@ -87,7 +87,7 @@ impl UiState {
         let animation = &session.animation;
         let stepped = animation.stepped && !session.playing;
         let fast = session.fast_forward.is_some();
-        if !session.playing || self.look.still {
+        if !session.playing || self.display.still {
             return AnimationState {
                 plays: session.playing,
                 fast,

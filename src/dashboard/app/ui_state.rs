@@ -9,12 +9,12 @@ use super::prompt_overlay::PromptOverlay;
 use super::selection::Pane;
 use super::{DisplayOptions, Effect, build_screen, serving};
 
-/// The open scenario, what is shown over it, and the requests to the host.
+/// The open scenario, its overlays, and the pending effects for the host.
 ///
-/// Invariant: it knows nothing of the guided path, exercises or the kubectl prompt.
+/// Invariant: independent of the guided path, exercises and the kubectl prompt.
 #[derive(Debug)]
 pub(super) struct UiState {
-    pub(super) look: DisplayOptions,
+    pub(super) display: DisplayOptions,
     pub(super) keys: Keymap,
     /// The selection in the list of lessons and scenarios.
     pub(super) home: Pane,
@@ -32,7 +32,7 @@ pub(super) struct UiState {
 impl UiState {
     pub(super) fn new(display: DisplayOptions) -> UiState {
         UiState {
-            look: display,
+            display,
             keys: Keymap::default(),
             home: Pane::default(),
             session: None,
@@ -46,10 +46,10 @@ impl UiState {
         }
     }
 
-    pub(super) fn tell(&mut self, role: Role, text: impl Into<String>) {
+    pub(super) fn notify(&mut self, role: Role, text: impl Into<String>) {
         let text = text.into();
         let first = text.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
-        self.notice = Some(Text::state(role, first.trim(), self.look.ascii));
+        self.notice = Some(Text::state(role, first.trim(), self.display.ascii));
     }
 
     pub(super) fn is_playing(&self) -> bool {
@@ -63,11 +63,11 @@ impl UiState {
         };
         let Some(session) = self.session.as_mut().filter(unsaved) else { return false };
         session.warned = true;
-        self.tell(Role::Warning, self.words().text(DashboardText::Unsaved));
+        self.notify(Role::Warning, self.words().text(DashboardText::Unsaved));
         true
     }
 
     pub(super) fn words(&self) -> MessageFormatter<'_> {
-        MessageFormatter { lang: self.look.lang, keys: &self.keys }
+        MessageFormatter { lang: self.display.lang, keys: &self.keys }
     }
 }

@@ -1,4 +1,5 @@
-//! An autoscaler's status updates as calculations: the formula's result, and what limited it.
+//! Reconstructs an autoscaler's decisions from its status updates: the formula's result and any limit
+//! applied.
 //!
 //! Source: kubernetes/website:content/en/docs/tasks/run-application/horizontal-pod-autoscale.md,
 //! "Algorithm details".
@@ -17,7 +18,7 @@ use crate::observe::{FactId, FactKind};
 use super::metric::{self, MetricReading};
 use super::scale_target;
 
-/// The controller writes its status within this time after it has scaled. Prova's own choice.
+/// The maximum delay between a rescale and its status update. Prova's own choice.
 const STATUS_DELAY: Span = Span::secs(1);
 
 /// The inputs and result of one controller sync. Valid until the next decision, because a sync without
@@ -59,23 +60,22 @@ pub(super) enum ScalingLimit {
     UnmeasuredPods,
     /// Floating-point arithmetic gave slightly more than a whole number.
     Rounding,
-    /// Nothing was computed: the workload has no replicas.
+    /// Scaling is disabled because the workload has no replicas.
     Disabled,
-    /// Nothing was computed: a container has no resource request.
+    /// A container has no resource request.
     NoRequest,
-    /// Nothing was computed: a metric is missing.
     NoMetrics,
     /// The sync failed. Holds the condition's message.
     Failed(Str),
 }
 
 impl ScalingDecision {
-    /// The metric that asks for the most pods.
+    /// The metric that proposes the most replicas.
     pub(crate) fn deciding_metric(&self) -> Option<&MetricReading> {
         self.readings.get(self.formula?.0)
     }
 
-    /// The formula's first factor. A workload that was scaled to zero counts as one pod.
+    /// The replica count used in the formula, at least 1.
     pub(super) fn pods(&self) -> u64 {
         self.current.max(1)
     }
@@ -159,7 +159,7 @@ fn pending_decision(
     matches.then_some(ScalingDecision { fact: id, at, ..next })
 }
 
-/// The replicas before and after a fact that changes them.
+/// The old and new replica counts, if the fact changes them.
 pub(super) fn replica_change(kind: &FactKind) -> Option<(u64, u64)> {
     let FactKind::Changed(change) = kind else { return None };
     let (old, new) = (change.old.as_ref()?.replicas()?, change.new.as_ref()?.replicas()?);

@@ -15,7 +15,7 @@ const TREND_SECS: usize = 3_600;
 /// The clients whose requests reach a workload. Rates are in thousandths of a request per second.
 #[derive(Debug)]
 pub(crate) struct ClientLoad {
-    /// Each client's name and its curves, with the moments at which they begin.
+    /// Each client's name and rate curves, with their start times.
     clients: Vec<(String, Vec<(SimTime, RateCurve)>)>,
     /// The `load_change` steps that affected these clients.
     changes: Vec<(SimTime, FactId)>,
@@ -76,7 +76,6 @@ impl ClientLoad {
         }
     }
 
-    /// Each client's name and rate at a moment.
     pub(super) fn client_rates(&self, at: SimTime) -> impl Iterator<Item = (&str, u64)> {
         self.clients.iter().map(move |(name, curves)| {
             let curve = curves.iter().rfind(|(from, _)| *from <= at);
@@ -105,16 +104,17 @@ impl ClientLoad {
         start
     }
 
-    /// The latest `load_change` step between two moments.
+    /// The latest `load_change` step between `from` and `to`.
     pub(super) fn change_between(&self, from: SimTime, to: SimTime) -> Option<FactId> {
         let within = |at: SimTime| at + Span::secs(1) >= from && at <= to;
         self.changes.iter().rfind(|(at, _)| within(*at)).map(|(_, id)| *id)
     }
 }
 
-/// The Services to which an ingress controller passes a client's requests.
+/// The Services that an ingress controller routes a client's requests to.
 ///
-/// Simplified: a client with a `url` counts in full for every Service that any route has led to.
+/// Simplified: all traffic of a client with a `url` is attributed to every Service that any route has
+/// reached.
 fn routed_services(spec: &Traffic, has_url: bool, observation: &Observation) -> Vec<ObjectKey> {
     match (has_url, &spec.url) {
         (false, _) => Vec::new(),

@@ -3,12 +3,12 @@
 //! Every measured value and replica count comes from the status that the controller wrote, so the
 //! chart, the causal chain and `kubectl describe hpa` agree.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `metric` | one metric: its target and its measured value |
-//! | `decision` | one status as a calculation, and what limited it |
+//! | `metric` | a metric's target and measured value |
+//! | `decision` | the calculation and limits behind a status update |
 //! | `load` | the request rate over time |
-//! | `sentences` | a decision in words |
+//! | `sentences` | text descriptions of decisions |
 //! | `causes` | continues a causal chain from a scaled workload to the load |
 
 mod causes;
@@ -24,7 +24,6 @@ pub(crate) use metric::MetricReading;
 
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey};
 
-/// The workload that an autoscaler scales.
 pub(crate) fn scale_target(scaler: &HorizontalPodAutoscaler) -> (Kind, ObjectKey) {
     let target = &scaler.spec.scale_target_ref;
     (target.kind, ObjectKey::new(scaler.metadata.namespace.clone(), target.name.clone()))

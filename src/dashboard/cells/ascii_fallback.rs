@@ -1,4 +1,4 @@
-//! Converts a screen to ASCII, for terminals and code pages without other characters.
+//! Converts a screen to ASCII for terminals without Unicode support.
 
 use ratatui::buffer::Buffer;
 

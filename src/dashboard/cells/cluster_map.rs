@@ -95,9 +95,9 @@ fn cell_lines(cells: &[Cell], layout: LayoutOptions, indent: usize) -> Vec<Style
     for cell in cells {
         let sign = cell.role.sign(layout.ascii).map(|sign| format!("{sign} ")).unwrap_or_default();
         let text = truncate(&format!("{sign}{} {}", cell.name, cell.word), max);
-        let stop = cell.target.clone().map(LineSelection::On);
+        let selection = cell.target.clone().map(LineSelection::On);
         let fits = |line: &StyledLine| line.width() + 2 + width(&text) <= layout.width;
-        let span = StyledSpan { text: text.clone(), role: cell.role, stop };
+        let span = StyledSpan { text: text.clone(), role: cell.role, selection };
         match out.last_mut().filter(|line| fits(line)) {
             Some(line) => {
                 line.push(Role::Plain, "  ");
@@ -129,7 +129,7 @@ fn boxed_machine_lines(machine: &MachineBox, layout: LayoutOptions) -> Vec<Style
     };
     let mut out = vec![edge(corners[0], corners[1])];
     for line in machine_lines(machine, inner, 1) {
-        let mut framed = StyledLine::default().with_selection(line.stop.clone());
+        let mut framed = StyledLine::default().with_selection(line.selection.clone());
         framed.push(Role::Faint, format!("{side} "));
         framed.spans.extend(line.spans);
         framed.pad_to(layout.width.saturating_sub(1));

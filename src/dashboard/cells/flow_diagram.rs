@@ -34,7 +34,7 @@ pub(super) fn diagram_lines(diagram: &Diagram, layout: LayoutOptions) -> Vec<Sty
         }
     }
     if let Some(first) = out.first_mut() {
-        (first.stop, first.is_prose) = (stop, true);
+        (first.selection, first.is_prose) = (stop, true);
     }
     if diagram.stations.is_empty() {
         return out;
@@ -60,14 +60,14 @@ fn arrow(before: &FlowStage, layout: LayoutOptions) -> String {
 }
 
 /// Renders each stage as an icon and a name.
-fn name_only_lines(stations: &[FlowStage], layout: LayoutOptions) -> Vec<StyledLine> {
+fn name_only_lines(stages: &[FlowStage], layout: LayoutOptions) -> Vec<StyledLine> {
     let mut out = Vec::new();
     let mut line = StyledLine::default();
-    for (index, station) in stations.iter().enumerate() {
-        let (sign, role) = station.passing.look();
-        let name = format!("{sign}{}", station.name);
+    for (index, stage) in stages.iter().enumerate() {
+        let (sign, role) = stage.passing.look();
+        let name = format!("{sign}{}", stage.name);
         if index > 0 {
-            line.push(Role::Faint, format!("{} ", arrow(&stations[index - 1], layout)));
+            line.push(Role::Faint, format!("{} ", arrow(&stages[index - 1], layout)));
         }
         if line.width() + width(&name) > layout.width {
             out.push(std::mem::take(&mut line));
@@ -81,13 +81,12 @@ fn name_only_lines(stations: &[FlowStage], layout: LayoutOptions) -> Vec<StyledL
 
 /// Returns the width of each box and their inner padding, or `None` if boxes don't fit. Space goes to names
 /// first, then statuses, then details.
-fn box_widths(stations: &[FlowStage], layout: LayoutOptions) -> Option<(Vec<usize>, usize)> {
-    let arrows: usize = stations.iter().skip(1).map(|station| width(&arrow(station, layout))).sum();
+fn box_widths(stages: &[FlowStage], layout: LayoutOptions) -> Option<(Vec<usize>, usize)> {
+    let arrows: usize = stages.iter().skip(1).map(|stage| width(&arrow(stage, layout))).sum();
     let free = layout.width.checked_sub(arrows).filter(|_| layout.width >= MIN_WIDTH_FOR_BOXES)?;
-    let mut widths: Vec<usize> =
-        stations.iter().map(|station| width(&station.name).max(6) + 4).collect();
+    let mut widths: Vec<usize> = stages.iter().map(|stage| width(&stage.name).max(6) + 4).collect();
     let mut left = free.checked_sub(widths.iter().sum())?;
-    let needs: Vec<[usize; 3]> = stations.iter().map(preferred_widths).collect();
+    let needs: Vec<[usize; 3]> = stages.iter().map(preferred_widths).collect();
     let shortfalls =
         needs.iter().zip(&widths).map(|(needs, current)| (needs[0] + 4).saturating_sub(*current));
     let margin = usize::from(shortfalls.sum::<usize>() <= left);
@@ -109,19 +108,19 @@ fn box_widths(stations: &[FlowStage], layout: LayoutOptions) -> Option<(Vec<usiz
 }
 
 /// A stage's inner widths: the minimum, enough for all its text, and a generous one.
-fn preferred_widths(station: &FlowStage) -> [usize; 3] {
-    let word = width(station.passing.look().0) + width(&station.word);
-    let more = station.more.iter().map(|line| width(line)).max().unwrap_or(0);
+fn preferred_widths(stage: &FlowStage) -> [usize; 3] {
+    let word = width(stage.passing.look().0) + width(&stage.word);
+    let more = stage.more.iter().map(|line| width(line)).max().unwrap_or(0);
     let minimum = more.min(MAX_WORD_WIDTH - 3).max(word.min(MAX_WORD_WIDTH));
     [minimum, word.max(more), MAX_WORD_WIDTH + 2]
 }
 
 /// Wraps long lines only if every line still gets a row.
-fn box_contents(station: &FlowStage, max_width: usize) -> Vec<Text> {
-    let (sign, role) = station.passing.look();
-    let word = Text::new(role, format!("{sign}{}", station.word));
+fn box_contents(stage: &FlowStage, max_width: usize) -> Vec<Text> {
+    let (sign, role) = stage.passing.look();
+    let word = Text::new(role, format!("{sign}{}", stage.word));
     let rest = if role == Role::Faint { Role::Faint } else { Role::Plain };
-    let more = station.more.iter().map(|line| Text::new(rest, line.as_str()));
+    let more = stage.more.iter().map(|line| Text::new(rest, line.as_str()));
     let texts: Vec<Text> = std::iter::once(word).chain(more).take(BOX_ROWS).collect();
     let mut spare = BOX_ROWS - texts.len();
     let mut rows = Vec::new();
@@ -138,9 +137,9 @@ fn box_contents(station: &FlowStage, max_width: usize) -> Vec<Text> {
 }
 
 /// The border is heavy where the flow stops, and dashed for stages that it skips or never reaches.
-const fn border_style(passing: StageOutcome) -> (Role, [&'static str; 6]) {
+const fn border_style(outcome: StageOutcome) -> (Role, [&'static str; 6]) {
     const THIN: [&str; 6] = ["╭", "╮", "╰", "╯", "─", "│"];
-    match passing {
+    match outcome {
         StageOutcome::Plain | StageOutcome::Passes => (Role::Faint, THIN),
         StageOutcome::Holds => (Role::Warning, THIN),
         StageOutcome::Stops => (Role::Bad, ["╔", "╗", "╚", "╝", "═", "║"]),
@@ -151,21 +150,21 @@ const fn border_style(passing: StageOutcome) -> (Role, [&'static str; 6]) {
 }
 
 fn box_lines(
-    stations: &[FlowStage],
+    stages: &[FlowStage],
     (widths, margin): (&[usize], usize),
     layout: LayoutOptions,
 ) -> Vec<StyledLine> {
     let mut out = vec![StyledLine::default(); BOX_ROWS + 2];
-    for (index, (station, box_width)) in stations.iter().zip(widths).enumerate() {
-        let (edge, [top_left, top_right, left, right, line, side]) = border_style(station.passing);
+    for (index, (stage, box_width)) in stages.iter().zip(widths).enumerate() {
+        let (edge, [top_left, top_right, left, right, line, side]) = border_style(stage.passing);
         let start = out.iter().map(StyledLine::width).max().unwrap_or(0);
         out.iter_mut().for_each(|row| row.pad_to(start));
-        let name = format!(" {} ", truncate(&station.name, box_width - 4));
-        let quiet = station.passing.look().1 == Role::Faint;
+        let name = format!(" {} ", truncate(&stage.name, box_width - 4));
+        let quiet = stage.passing.look().1 == Role::Faint;
         out[0].push(edge, top_left);
         out[0].push(if quiet { Role::Faint } else { Role::Strong }, name.as_str());
         out[0].push(edge, format!("{}{top_right}", line.repeat(box_width - 2 - width(&name))));
-        let texts = box_contents(station, box_width - 2 - 2 * margin);
+        let texts = box_contents(stage, box_width - 2 - 2 * margin);
         for (number, row) in out[1..=BOX_ROWS].iter_mut().enumerate() {
             row.push(edge, side);
             row.pad_to(start + 1 + margin);
@@ -174,8 +173,8 @@ fn box_lines(
             row.push(edge, side);
         }
         out[BOX_ROWS + 1].push(edge, format!("{left}{}{right}", line.repeat(box_width - 2)));
-        if index + 1 < stations.len() {
-            out[BOX_ROWS.div_ceil(2)].push(Role::Good, arrow(station, layout));
+        if index + 1 < stages.len() {
+            out[BOX_ROWS.div_ceil(2)].push(Role::Good, arrow(stage, layout));
         }
     }
     out

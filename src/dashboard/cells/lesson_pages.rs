@@ -1,4 +1,4 @@
-//! Breaks the text of a step into pages, and draws the guided path.
+//! Paginates a lesson step's text and draws the guided path.
 
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::Modifier;
@@ -15,7 +15,7 @@ use super::styled_line::{StyledLine, width, wrap};
 /// Longer lines are hard to read.
 const TEXT_COLUMNS: u16 = 92;
 const MARGIN: u16 = 2;
-/// The title, the step indicator and the rule above a page.
+/// The height of the page header: title, step indicator and separator.
 const HEAD_ROWS: u16 = 3;
 /// The height of the complete cluster diagram.
 const PICTURE_ROWS: u16 = 22;
@@ -25,7 +25,7 @@ const MAX_CARD_ROWS: u16 = 10;
 
 /// The height of the lesson card, including its heading, and whether the diagram fits above it.
 fn card_rows(rows: u16) -> (u16, bool) {
-    // The step indicator and the key bar take one each.
+    // Reserve one row each for the step indicator and the key bar.
     match rows.saturating_sub(PICTURE_ROWS + 2) {
         left @ COVER_ROWS.. => (left.min(MAX_CARD_ROWS), true),
         _ => (COVER_ROWS, false),
@@ -181,7 +181,7 @@ impl ScreenRenderer<'_> {
         self.draw_notice(area);
     }
 
-    /// The step indicator. Brackets mark the current part, so that it shows without colours.
+    /// Brackets mark the current part, so that it is visible without colours.
     fn draw_step_indicator(&mut self, card: &LessonCard, area: Rect) {
         let line = |show_all: bool| {
             let mut text = Text::default();

@@ -4,16 +4,16 @@
 //! page is laid out as lines that each carry their selection target. The selected line is drawn in reverse
 //! video and kept visible.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `styled_line` | lines of styled spans; wrapping and truncation |
-//! | `page_to_lines` `table_layout` `cluster_map` `space_time_diagram` `flow_diagram` | blocks as lines |
-//! | `picture` | the cluster, or an election, as a picture |
-//! | `timeline_strip` `screen_chrome` | the timeline; all elements around and over the panels |
+//! | `page_to_lines` `table_layout` `cluster_map` `space_time_diagram` `flow_diagram` | layout of each block type |
+//! | `picture` | cluster and election diagrams |
+//! | `timeline_strip` `screen_chrome` | the timeline, overlays and key bar |
 //! | `console` | the kubectl prompt |
 //! | `lesson_pages` | the guided path: pages of text, the step indicator |
-//! | `side_panel_layout` | layout of the space that a page leaves |
-//! | `paging` | how much of a task fits on the screen |
+//! | `side_panel_layout` | layout of unused panel space |
+//! | `paging` | PageUp and PageDown in the task panel |
 //! | `ascii_fallback` | conversion to ASCII |
 
 mod ascii_fallback;
@@ -265,7 +265,7 @@ impl ScreenRenderer<'_> {
             if column >= end {
                 return;
             }
-            let is_selected = selected.is_some() && span.stop.as_ref() == selected;
+            let is_selected = selected.is_some() && span.selection.as_ref() == selected;
             let style = if is_selected {
                 self.theme.chosen(span.role)
             } else {
@@ -422,7 +422,7 @@ impl ScreenRenderer<'_> {
             let row = Rect { width: row.width.saturating_sub(1), ..row };
             self.draw_line(row, line, marked);
             self.record_hit_areas(line, row, focus);
-            if line.stop.is_some() && line.stop.as_ref() == marked {
+            if line.selection.is_some() && line.selection.as_ref() == marked {
                 let edge = Rect { width: row.width.min(1), ..row };
                 self.buffer.set_style(if line.is_prose { edge } else { row }, Modifier::REVERSED);
             }
@@ -444,13 +444,13 @@ impl ScreenRenderer<'_> {
     }
 
     fn record_hit_areas(&mut self, line: &StyledLine, row: Rect, focus: Focus) {
-        if let Some(stop) = &line.stop {
+        if let Some(stop) = &line.selection {
             self.hits.push(Hit { area: row, what: HitTarget::Stop(focus, stop.clone()) });
         }
         let mut column = row.x;
         for span in &line.spans {
             let span_width = u16::try_from(width(&span.text)).unwrap_or(0);
-            if let Some(stop) = &span.stop {
+            if let Some(stop) = &span.selection {
                 let area = Rect { x: column, width: span_width, ..row };
                 self.hits.push(Hit { area, what: HitTarget::Stop(focus, stop.clone()) });
             }

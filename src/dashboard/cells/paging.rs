@@ -7,7 +7,7 @@ use crate::dashboard::selectable_lines::LineSelection;
 use super::page_to_lines::{LayoutOptions, layout_page};
 use super::styled_line::StyledLine;
 
-/// The rows that the headline, the timeline and the bars take at most.
+/// The maximum combined height of the headline, timeline and bars.
 const FRAME_ROWS: u16 = 9;
 
 /// Returns a page's lines and a lower bound on how many are visible at once.

@@ -135,21 +135,21 @@ fn arrow_line(arrow: &LaneArrow, grid: &Grid, layout: LayoutOptions) -> StyledLi
     let mut row = StyledLine::default();
     row.push(Role::Faint, format!("{:>width$} ", arrow.at, width = TIME_WIDTH - 1));
     // The order is time, lanes, label.
-    let (before, inside, after) = if low == high {
+    let (before, middle, after) = if low == high {
         (TIME_WIDTH..low, low..low + 1, low + 1..grid.end)
     } else {
         (TIME_WIDTH..low, low..high + 1, high + 1..grid.end)
     };
     let text = |range: std::ops::Range<usize>| cells[range].iter().collect::<String>();
     row.push(Role::Faint, text(before));
-    row.push(role, text(inside));
+    row.push(role, text(middle));
     row.push(Role::Faint, text(after));
-    let took = if arrow.took.is_empty() { String::new() } else { format!(" ({})", arrow.took) };
+    let latency = if arrow.took.is_empty() { String::new() } else { format!(" ({})", arrow.took) };
     let left_over = layout.width.saturating_sub(row.width() + 1);
     // Before truncating, drop the system namespace, then the latency, then the object's name.
     let short = arrow.label.replace("/kube-system/", "/").replace("/kube-node-lease/", "/");
     let kind = short.split('/').next().unwrap_or_default().to_owned();
-    let forms = [format!("{}{took}", arrow.label), format!("{short}{took}"), short];
+    let forms = [format!("{}{latency}", arrow.label), format!("{short}{latency}"), short];
     let label = forms.into_iter().find(|form| width(form) <= left_over).unwrap_or(kind);
     row.push(role, format!(" {}", truncate(&label, left_over)));
     row

@@ -10,14 +10,14 @@ pub(super) struct StyledSpan {
     pub(super) text: String,
     pub(super) role: Role,
     /// The selection target of this span alone.
-    pub(super) stop: Option<LineSelection>,
+    pub(super) selection: Option<LineSelection>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct StyledLine {
     pub(super) spans: Vec<StyledSpan>,
     /// The selection target of the whole line.
-    pub(super) stop: Option<LineSelection>,
+    pub(super) selection: Option<LineSelection>,
     /// Whether this is a table header.
     pub(super) is_header: bool,
     /// Selected prose is highlighted only in the margin.
@@ -39,7 +39,7 @@ impl StyledLine {
     }
 
     pub(super) fn push(&mut self, role: Role, text: impl Into<String>) {
-        self.spans.push(StyledSpan { text: text.into(), role, stop: None });
+        self.spans.push(StyledSpan { text: text.into(), role, selection: None });
     }
 
     pub(super) fn push_text(&mut self, text: &Text) {
@@ -48,8 +48,8 @@ impl StyledLine {
         }
     }
 
-    pub(super) fn with_selection(mut self, stop: Option<LineSelection>) -> StyledLine {
-        self.stop = stop;
+    pub(super) fn with_selection(mut self, selection: Option<LineSelection>) -> StyledLine {
+        self.selection = selection;
         self
     }
 
@@ -65,9 +65,9 @@ impl StyledLine {
     }
 
     /// Whether the line or one of its spans has this selection target.
-    pub(super) fn contains(&self, stop: &LineSelection) -> bool {
-        self.stop.as_ref() == Some(stop)
-            || self.spans.iter().any(|span| span.stop.as_ref() == Some(stop))
+    pub(super) fn contains(&self, selection: &LineSelection) -> bool {
+        self.selection.as_ref() == Some(selection)
+            || self.spans.iter().any(|span| span.selection.as_ref() == Some(selection))
     }
 }
 

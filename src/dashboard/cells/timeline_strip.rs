@@ -53,7 +53,7 @@ fn axis_line(strip: &TimelineStrip, ascii: bool, track: AxisRange, tail: &str) -
     let (past, ahead, unknown, cursor) =
         if ascii { ("=", "-", ".", "O") } else { ("━", "─", "·", "◉") };
     let now = column_at(strip.now, strip, track);
-    let known = column_at(strip.known, strip, track);
+    let frontier = column_at(strip.known, strip, track);
     let mut line = StyledLine::default();
     line.push(Role::Plain, " ");
     for column in 0..track.width {
@@ -65,7 +65,7 @@ fn axis_line(strip: &TimelineStrip, ascii: bool, track: AxisRange, tail: &str) -
                 line.push(role, role.sign(ascii).unwrap_or("|"));
             }
             None if column < now => line.push(Role::Key, past),
-            None if column <= known => line.push(Role::Faint, ahead),
+            None if column <= frontier => line.push(Role::Faint, ahead),
             None => line.push(Role::Faint, unknown),
         }
     }
@@ -75,7 +75,6 @@ fn axis_line(strip: &TimelineStrip, ascii: bool, track: AxisRange, tail: &str) -
 
 #[derive(Clone, Copy, Debug)]
 struct MarkLabel<'a> {
-    /// The column of the mark.
     column: usize,
     /// The column after the previous mark. A label that started earlier would seem to belong to that mark.
     min_start: usize,
@@ -84,15 +83,15 @@ struct MarkLabel<'a> {
     mark: &'a TimelineMark,
 }
 
-/// Columns between two names.
+/// The number of columns between two labels.
 const GAP: usize = 2;
 /// A longer label is extended only if no other label needs the space.
 const PREFERRED_LABEL_WIDTH: usize = 28;
 
 /// Places as many labels as fit, starting nearest to the cursor. A label that does not fit is omitted.
 pub(super) fn label_line(strip: &TimelineStrip, track: AxisRange) -> StyledLine {
-    let known = strip.marks.iter().filter(|mark| mark.at <= strip.known);
-    let mut order: Vec<&TimelineMark> = known.collect();
+    let reached_marks = strip.marks.iter().filter(|mark| mark.at <= strip.known);
+    let mut order: Vec<&TimelineMark> = reached_marks.collect();
     let distance = |mark: &&TimelineMark| mark.at.as_nanos().abs_diff(strip.now.as_nanos());
     // At equal times prefer the bookmark, whose name is shorter.
     order.sort_by_key(|mark| (distance(mark), mark.kind == MarkKind::Step));

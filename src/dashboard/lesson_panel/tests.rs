@@ -1,4 +1,4 @@
-//! Tests of the text that the lesson panel shows, and when.
+//! Tests for the lesson panel.
 
 use super::*;
 use crate::course::chapter;

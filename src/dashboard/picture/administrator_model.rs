@@ -1,4 +1,4 @@
-//! The model of the administrator of machines without Kubernetes: activity and knowledge.
+//! The administrator's activity and last known machine state, in scenarios without Kubernetes.
 
 /// The administrator in a scenario without Kubernetes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

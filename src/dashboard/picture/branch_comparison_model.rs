@@ -1,5 +1,4 @@
-//! The model of two branches of one run side by side: which pods were missing, for how long, and
-//! which requests were lost.
+//! The model of a comparison between two branches: pod availability and lost requests.
 
 use crate::kernel::{SimTime, Span};
 use crate::observe::ResponseCounts;
@@ -38,7 +37,7 @@ pub struct BranchOutcome {
     pub rows: Vec<WorkloadAvailability>,
     /// Answered and lost requests per second.
     pub seconds: Vec<ResponseCounts>,
-    /// Lost requests.
+    /// The number of lost requests.
     pub lost: u64,
     /// Events that the other branch lacks or has at a different time.
     pub marks: Vec<(SimTime, String)>,

@@ -10,7 +10,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::Headline;
 
-/// Quantities over time.
+/// A set of time series plots with a shared time axis.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MetricsChart {
     /// The headline above the chart.
@@ -19,17 +19,17 @@ pub struct MetricsChart {
     pub now: SimTime,
     /// The end of the time axis, which begins at zero.
     pub end: SimTime,
-    /// From top to bottom.
+    /// The plots, from top to bottom.
     pub plots: Vec<Plot>,
-    /// The latest calculation of the autoscaler that is shown.
+    /// The selected autoscaler's latest calculation.
     pub formula: Option<Formula>,
-    /// The autoscalers that can be shown.
+    /// The selectable autoscalers.
     pub choices: Vec<AutoscalerChoice>,
     /// The target and name of the pod that the autoscaler added last, unless it has scaled down since.
     pub new_pod: Option<(Target, String)>,
 }
 
-/// An autoscaler that can be shown.
+/// An entry in the autoscaler selector.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AutoscalerChoice {
     /// The HorizontalPodAutoscaler object.
@@ -59,9 +59,9 @@ pub struct Plot {
     pub unit: ValueUnit,
     pub actual: StepCurve,
     pub desired: Option<StepCurve>,
-    /// A horizontal line: its value and its label.
+    /// The value and label of the reference line.
     pub rule: Option<(u64, String)>,
-    /// When an autoscaler scaled, and by how many pods.
+    /// The time and replica change of each rescale.
     pub scalings: Vec<(SimTime, i64)>,
     /// If not all plots fit, those with the highest rank are omitted.
     pub rank: usize,
@@ -84,7 +84,6 @@ pub enum ValueUnit {
     Rate,
     /// Percent of the resource request.
     Percent,
-    /// CPU cores.
     Cores,
     Bytes,
 }
@@ -92,7 +91,7 @@ pub enum ValueUnit {
 /// `ceil(replicas × usage / target) = result`, and how the result was applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Formula {
-    /// From left to right; empty where nothing could be computed.
+    /// The terms from left to right. Empty if the formula was not evaluated.
     pub terms: Vec<(FormulaTerm, String)>,
     /// The decision and any limit that applied.
     pub outcome: String,
@@ -104,7 +103,7 @@ pub enum FormulaTerm {
     Sign,
     /// The current replicas.
     Replicas,
-    /// A measured value up to the target.
+    /// A measured value at or below the target.
     Usage,
     /// A measured value above the target.
     Excess,
@@ -152,7 +151,6 @@ impl StepCurve {
         points.filter_map(|(_, value)| *value)
     }
 
-    /// The highest value so far.
     pub fn peak(&self) -> u64 {
         self.points.iter().filter_map(|(_, value)| *value).max().unwrap_or(0)
     }
@@ -236,8 +234,9 @@ impl MetricsChart {
 
     /// The item that "why?" explains when nothing is selected.
     pub(super) fn default_target(&self) -> Option<&Target> {
-        let shown = || self.choices.iter().find(|choice| choice.shown).map(|choice| &choice.target);
-        self.new_pod.as_ref().map(|(pod, _)| pod).or_else(shown)
+        let current =
+            || self.choices.iter().find(|choice| choice.shown).map(|choice| &choice.target);
+        self.new_pod.as_ref().map(|(pod, _)| pod).or_else(current)
     }
 
     /// Describes the chart as sentences, each with its target.

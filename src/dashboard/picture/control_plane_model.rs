@@ -29,7 +29,7 @@ impl EtcdMemberState {
     }
 }
 
-/// A member of etcd.
+/// An etcd member as shown in the picture.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EtcdMemberView {
     /// The member's process.

@@ -1,4 +1,4 @@
-//! The model of the countdowns that every layer may show.
+//! The model of timeout countdowns, shared by all layers.
 
 use crate::dashboard::page_model::Target;
 use crate::kernel::Span;
@@ -6,13 +6,13 @@ use crate::texts::dashboard::views::map_layers::LayerLabel;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimeoutKind {
-    /// Pods tolerate a `NoExecute` taint of their node.
+    /// The toleration period for a `NoExecute` taint.
     Toleration,
     /// A deleted pod's termination grace period.
     GracePeriod,
-    /// A crashed container waits for its restart.
+    /// The restart backoff of a crashed container.
     BackOff,
-    /// A disk stays attached to a node that does not answer.
+    /// The wait before a disk is detached from an unresponsive node.
     Detach,
 }
 

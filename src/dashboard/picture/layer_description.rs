@@ -81,7 +81,7 @@ fn describe_tile<'a>(tile: &Tile, path: &str, lang: Lang) -> LayerSentence<'a> {
         WireState::Closed => W::Closed.text(lang),
         WireState::Missing => W::Unlinked.text(lang),
     };
-    // A pod can be selected in the sentence about its machine.
+    // No target, because the pod is already selectable in its machine's description.
     (None, join_parts([path, &tile.note, link]))
 }
 

@@ -1,4 +1,4 @@
-//! The model of the map's layers: the components, and Services, configuration and volumes as chains.
+//! The model of the map's layers: components, Services, configuration and volumes.
 
 use crate::api::Str;
 use crate::dashboard::page_model::Target;
@@ -29,7 +29,6 @@ impl LayerKind {
         LayerKind::Volumes,
     ];
 
-    /// The next one in the cycle.
     #[must_use]
     pub fn next(self) -> LayerKind {
         LayerKind::ALL.into_iter().find(|other| *other > self).unwrap_or_default()
@@ -54,7 +53,6 @@ impl LayerKind {
 /// The layer that the map shows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Layer {
-    /// Machines and their pods, and nothing else.
     #[default]
     Machines,
     /// The Kubernetes components around the machines.
@@ -188,7 +186,7 @@ pub struct Components {
 /// A pod's progress from manifest to endpoint.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PodStartup {
-    /// The pod's name, or its workload's while there is no pod.
+    /// The pod's name, or the workload's name until the pod exists.
     pub name: String,
     /// The steps in order, each with a short name.
     pub steps: Vec<(StartupStep, String)>,
@@ -213,7 +211,7 @@ impl PodStartup {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum StartupStep {
-    /// A workload is created: a Deployment, its ReplicaSet, a Job.
+    /// The owning Deployment, ReplicaSet or Job is created.
     Owner,
     /// The Pod object is stored.
     Stored,

@@ -4,19 +4,19 @@
 //! Like any page it has content but no styling: [`cells`](super::cells) draws it at any size, and
 //! [`text_description`] describes it in sentences. All numbers come from the run.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `raft_election_model` | etcd's members in an election |
+//! | `raft_election_model` | Raft elections |
 //! | `branch_comparison_model` | the outcomes of two branches |
 //! | `chart_model` | plots over time, and an autoscaler's formula |
-//! | `administrator_model` | the administrator of machines without Kubernetes |
+//! | `administrator_model` | the administrator in scenarios without Kubernetes |
 //! | `pod_model` | pods, missing pods, and their controllers |
 //! | `process_model` | processes and their last messages; etcd's keys |
 //! | `zone_model` | groups of machines at fixed positions |
 //! | `layer_model` | the layers: components, Services, configuration and volumes |
-//! | `countdown_model` `route_model` | waits whose end is known, and the routes of requests |
-//! | `text_description` `layer_description` | the picture described in sentences |
-//! | `control_plane_model` | etcd's members, and what impairs the control plane |
+//! | `countdown_model` `route_model` | timeout countdowns and request routes |
+//! | `text_description` `layer_description` | text descriptions of the picture |
+//! | `control_plane_model` | etcd members, outages and degradations |
 
 mod administrator_model;
 mod branch_comparison_model;
@@ -80,14 +80,14 @@ pub enum Picture {
     Ballot(Box<ElectionPicture>),
     /// A comparison of two branches.
     Futures(Box<BranchComparison>),
-    /// Quantities over time.
+    /// A metrics chart.
     Chart(Box<MetricsChart>),
 }
 
 /// A summary of the current situation and its consequences.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Headline {
-    /// The situation in a sentence.
+    /// A one-sentence summary.
     pub says: String,
     /// Further detail. A narrow screen drops whole clauses.
     pub more: String,
@@ -110,13 +110,13 @@ pub struct ClusterPicture {
     pub idle: Vec<ElectedComponent>,
     /// Other control plane problems, worst first.
     pub strains: Vec<Degradation>,
-    /// The last request that was lost, while requests are being lost.
+    /// The most recent lost request, if losses are ongoing.
     pub loss: Option<Target>,
     /// The machines by zone, sorted by name. A node's position never changes.
     pub zones: Vec<ZoneView>,
     /// Unscheduled pods, unschedulable and oldest first. A long list is truncated.
     pub waiting: Vec<PendingPodView>,
-    /// How many pods have no node.
+    /// The number of unscheduled pods.
     pub queue: usize,
     /// The number of desired pods that don't exist.
     pub missing: usize,
@@ -132,12 +132,11 @@ pub struct ClusterPicture {
     pub scaler: Option<AutoscalerView>,
     /// The totals for the clients of the Services.
     pub customers: Option<ClientSummary>,
-    /// The route of each client, where there are several or one passes several Services.
+    /// Each client's route. Set if there are several clients or a route spans several Services.
     #[doc(hidden)]
     pub routes: Vec<ClientRoute>,
     #[doc(hidden)]
     pub countdowns: Vec<Countdown>,
-    /// The layer that is shown.
     #[doc(hidden)]
     pub layer: Layer,
     /// Answered and lost requests for each second so far.
@@ -260,7 +259,7 @@ impl NodeView {
 pub struct ClientSummary {
     /// The request rate in thousandths of a request per second.
     pub rate: u64,
-    /// Requests of the last three seconds.
+    /// The request outcomes of the last three seconds.
     pub late: ResponseCounts,
     /// The requests lost since the start of the run.
     pub lost: u64,
@@ -292,7 +291,9 @@ impl Picture {
     pub fn targets(&self) -> Vec<&Target> {
         match self {
             Picture::Cluster(cluster) => cluster.targets(),
-            Picture::Ballot(election) => election.seats.iter().map(|seat| &seat.target).collect(),
+            Picture::Ballot(election) => {
+                election.seats.iter().map(|member| &member.target).collect()
+            }
             Picture::Futures(_) => Vec::new(),
             Picture::Chart(chart) => chart.targets(),
         }
@@ -315,7 +316,7 @@ impl Picture {
 pub const MAX_NODE_CARDS: usize = 60;
 
 impl ClusterPicture {
-    /// All machines.
+    /// Iterates over the nodes of all zones.
     pub fn nodes(&self) -> impl Iterator<Item = &NodeView> {
         self.zones.iter().flat_map(|zone| &zone.nodes)
     }
@@ -325,7 +326,7 @@ impl ClusterPicture {
         self.zones.iter().map(|zone| zone.room).sum()
     }
 
-    /// Whether there are too many machines for a card each.
+    /// Whether there are too many machines to draw as cards.
     pub fn is_crowded(&self) -> bool {
         self.room() > MAX_NODE_CARDS
     }

@@ -58,7 +58,7 @@ pub enum PendingReason {
     Match,
 }
 
-/// A pod without a node.
+/// An unscheduled pod.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PendingPodView {
     /// The Pod object.
@@ -71,7 +71,7 @@ pub struct PendingPodView {
     pub cpu: i64,
 }
 
-/// A workload whose pods the API server refuses.
+/// A workload whose pod creations are rejected by the API server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplicaShortage {
     /// The rejection, or the workload object if no rejection was recorded.

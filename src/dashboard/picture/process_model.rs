@@ -8,7 +8,7 @@ use crate::kernel::SimTime;
 #[derive(Clone, Debug)]
 pub struct ProcessView {
     pub role: ActorRole,
-    /// `scheduler-1`, `kubelet@n2`.
+    /// For example, `scheduler-1` or `kubelet@n2`.
     pub name: Str,
     /// Empty for a process outside the cluster.
     pub machine: Str,

@@ -23,7 +23,7 @@ pub struct ElectionPicture {
     pub messages: Vec<ElectionMessage>,
 }
 
-/// A member in an election.
+/// An etcd member's election state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ElectionMember {
     /// The member's process.

@@ -4,20 +4,20 @@ use crate::api::Str;
 
 use super::ElementState;
 
-/// The requests of one client, and the Services that they pass.
+/// A client's request path through its Services.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClientRoute {
     /// The client's name.
     pub name: Str,
     /// The request rate in thousandths of a request per second.
     pub rate: u64,
-    /// The Services in order, each with whether a working pod is behind it.
+    /// The Services in order, each with a flag that is true if it has a working backend pod.
     pub hops: Vec<(String, bool)>,
     /// The hop at which requests are being lost.
     pub breaks_at: Option<usize>,
-    /// `Degraded` while some requests are lost, `Lost` while all are.
+    /// `Degraded` if some requests are being lost, `Lost` if all are.
     pub state: ElementState,
-    /// Requests lost since the beginning.
+    /// The number of requests lost since the start of the run.
     pub lost: u64,
     /// Whether the client only views pages while another sends orders through the same first Service.
     pub views_pages: bool,

@@ -270,7 +270,7 @@ fn related_links(cx: &ViewContext<'_>, call: &LoggedCall) -> Vec<ChainLink> {
     links
 }
 
-/// A stage of a call, in the order in which calls go through them.
+/// The stages of an API call, in processing order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum CallStage {
     Authenticate,
@@ -330,7 +330,7 @@ pub(super) fn is_from_cache(note: &CallNote) -> bool {
     last_recorded_stage(note) < CallStage::Storage
 }
 
-/// The stage that refused a call.
+/// The stage that rejected a call.
 ///
 /// The note omits stages that took no time, and an etcd result (not found, already exists, version conflict)
 /// can send a call back to an earlier stage. So the status reason decides when the last recorded stage is
@@ -403,13 +403,14 @@ fn stage_table(cx: &ViewContext<'_>, note: &CallNote) -> Block {
     let refused = note.refused.as_ref().map(|(reason, _)| rejected_at(note, *reason));
     let rows = CallStage::ALL.into_iter().map(|stage| {
         let (name, description) = stage.labels();
-        let (verdict, took) = stage_result(cx, note, (stage, refused));
-        let took = took.map_or_else(|| "-".to_owned(), |took| number_format::span(cx.lang, took));
+        let (verdict, duration) = stage_result(cx, note, (stage, refused));
+        let duration = duration
+            .map_or_else(|| "-".to_owned(), |duration| number_format::span(cx.lang, duration));
         let name = Text::new(Role::Strong, label(name));
         let cells = vec![
             name.and(Role::Faint, format!("  {}", stage.code())),
             verdict,
-            Text::plain(took),
+            Text::plain(duration),
             Text::new(Role::Faint, label(description)),
         ];
         PageRow { target: None, cells, now: refused == Some(stage) }
@@ -439,11 +440,11 @@ fn stage_result(
         }
         // The call never reached etcd: a cached read or a no-op write.
         None if stage == CallStage::Storage && is_from_cache(note) => {
-            let took = stage_duration(note, stage, CallStage::Storage);
-            match (is_read_only(note), took.is_zero()) {
-                (true, _) => (success_text(cx, W::FromCache.text(cx.lang)), Some(took)),
+            let duration = stage_duration(note, stage, CallStage::Storage);
+            match (is_read_only(note), duration.is_zero()) {
+                (true, _) => (success_text(cx, W::FromCache.text(cx.lang)), Some(duration)),
                 (false, true) => (faint(W::NotNeeded), None),
-                (false, false) => (success_text(cx, W::Passed.text(cx.lang)), Some(took)),
+                (false, false) => (success_text(cx, W::Passed.text(cx.lang)), Some(duration)),
             }
         }
         None => (

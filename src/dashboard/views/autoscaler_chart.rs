@@ -157,7 +157,7 @@ fn new_pod<'a>(
         .rfind(|decision| decision.rescaled)
         .filter(|decision| decision.desired > decision.current)?;
     let created = |pod: &Pod| pod.metadata.creation_timestamp.map(|time| time.0);
-    // Timestamps have whole seconds, and the status is written after the scaling.
+    // Allow a margin: timestamps have one-second resolution, and the status is written after the rescale.
     let since = scaling.at.saturating_sub(Span::secs(2));
     let pods = cx.seen.model.pods_of(kind, key).into_iter();
     pods.filter(|pod| created(pod) >= Some(since)).min_by_key(|pod| (created(pod), pod.key()))

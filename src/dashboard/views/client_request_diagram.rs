@@ -309,10 +309,10 @@ pub(super) fn summarize_request(cx: &ViewContext<'_>, trace: &RequestPath) -> Te
         Some(ClientRequestStage::Pod) => (Role::Bad, W::SaysPod),
     };
     let reason = end.lost.map_or("", |reason| loss_reason_text(loss_reason_name(reason), lang));
-    let took = number_format::span(lang, end.took);
+    let duration = number_format::span(lang, end.took);
     let args = [
         ("why", reason),
-        ("took", &took),
+        ("took", &duration),
         ("pod", target_pod(trace).0),
         ("policy", blocking_policy(trace)),
     ];

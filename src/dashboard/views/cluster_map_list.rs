@@ -23,13 +23,13 @@ use super::shared_helpers::{
 use super::system_objects::{EXPANDED_SUFFIX, SystemObjectFilter, collapsed_row};
 use super::{process_detail, resource_request_bars, zone_summary};
 
-/// With more nodes than this a zone is one box.
+/// Above this node count, each zone is collapsed into one box.
 const MAX_NODE_BOXES: usize = 30;
 const MAX_NODES_PER_ZONE: usize = 100;
 /// Fewer nodes are shown if their pods exceed this total, because each pod is redrawn on every key press.
 const MAX_PODS_PER_ZONE: usize = 800;
 
-/// The list called `name`: `machines` or `zone/ZONE`, with the system's pods folded or unfolded.
+/// Builds the list page for `machines` or `zone/ZONE`, with system pods collapsed or expanded.
 pub(super) fn list_page_by_name(cx: &ViewContext<'_>, name: &str) -> Option<Page> {
     let unfolded = name.strip_suffix(EXPANDED_SUFFIX).filter(|rest| *rest != "zone");
     let list = unfolded.unwrap_or(name);
@@ -41,7 +41,7 @@ pub(super) fn list_page_by_name(cx: &ViewContext<'_>, name: &str) -> Option<Page
     Some(page)
 }
 
-/// Replaces the cells of the system's pods with one row below the machines.
+/// Replaces the system pod cells with one row below the machines.
 fn collapse_system_pods(cx: &ViewContext<'_>, list: &str, page: &mut Page) {
     let Some(Block::Map(map)) = page.blocks.first_mut() else { return };
     let fold = SystemObjectFilter::new(cx);
@@ -57,7 +57,7 @@ fn collapse_system_pods(cx: &ViewContext<'_>, list: &str, page: &mut Page) {
     }
 }
 
-/// The whole cluster, or one zone of it.
+/// Lists the machines of the whole cluster, or of one zone.
 fn machine_list_page(cx: &ViewContext<'_>, only: Option<&str>) -> Page {
     let zones = nodes_by_zone(cx);
     let nodes: usize = zones.values().map(Vec::len).sum();

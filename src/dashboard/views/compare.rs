@@ -11,7 +11,7 @@ use crate::texts::dashboard::views::compare::CompareViewText as W;
 
 use super::shared_helpers::{column, fact_summary};
 
-/// The page of `differences` between the side called `left` and the one called `right`.
+/// Builds the page of `differences`, with the sides labelled `left` and `right`.
 ///
 /// `cx` belongs to the right side, and the causes come from its facts.
 pub fn compare_page(

@@ -331,9 +331,9 @@ pub(super) fn explain_key(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
     };
     let key =
         if chain.is_some() { StorageFlowText::WhyWritten } else { StorageFlowText::WhyRoutine };
-    let written = Text::plain(key.fill(lang, &[("revision", pair.mod_revision.to_string())]));
+    let last_write = Text::plain(key.fill(lang, &[("revision", pair.mod_revision.to_string())]));
     Some(Page {
         title,
-        blocks: std::iter::once(Block::Prose(vec![first, written])).chain(chain).collect(),
+        blocks: std::iter::once(Block::Prose(vec![first, last_write])).chain(chain).collect(),
     })
 }

@@ -1,4 +1,4 @@
-//! The views' models without their pages, for the book's figures.
+//! Exposes the view models used by the book's figures.
 
 use crate::api::{Kind, Time};
 use crate::cluster::ActorRole;
@@ -27,7 +27,7 @@ pub fn chart_model(cx: &ViewContext<'_>) -> MetricsChart {
     autoscaler_chart::build_autoscaler_chart(cx).unwrap_or_else(|| time_series::build_chart(cx))
 }
 
-/// The deliveries of the last `span`, the newest first.
+/// The deliveries in the last `span`, newest first.
 fn recent_deliveries<'s>(
     cx: &ViewContext<'s>,
     span: Span,
@@ -64,7 +64,7 @@ pub fn last_user_call<'s>(cx: &ViewContext<'s>) -> Option<(&'s LoggedCall, Diagr
     Some((call, api_call_diagram::call_diagram(cx, &call.note)))
 }
 
-/// Every process, with its messages of the last `span`.
+/// Returns every process with its messages in the last `span`.
 pub fn processes(cx: &ViewContext<'_>, span: Span) -> Vec<ProcessView> {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     let deliveries: Vec<&Delivery> =
@@ -79,7 +79,7 @@ pub fn processes(cx: &ViewContext<'_>, span: Span) -> Vec<ProcessView> {
             Some(ActorRole::ApiServer(_) | ActorRole::Balancer) => other != slot,
             _ => false,
         };
-        // A runtime's actor is its whole machine; the daemon can be down by itself.
+        // The runtime actor represents the whole machine, so check the daemon separately.
         let is_up = !is_runtime || sim.world().runtime(&machine).is_none_or(Runtime::daemon_up);
         Some(ProcessView {
             role,

@@ -1,4 +1,4 @@
-//! The headline of a page: what it shows at this moment, in plain words.
+//! Builds a page's headline, a plain-language summary of its content.
 //!
 //! A view sets its headline with `View::with_headline`. Pictures and diagrams include theirs. This module
 //! provides the headlines of the shared pages: object, process, fact, message and causes.
@@ -24,7 +24,7 @@ use super::shared_helpers::{
 
 const MAX_NAMED_OBJECTS: usize = 3;
 
-/// A headline of two sentences; the second may be empty.
+/// The second sentence may be empty.
 pub(super) fn new(summary: impl Into<String>, more: impl Into<String>) -> Headline {
     Headline { says: summary.into(), more: more.into(), ..Headline::default() }
 }

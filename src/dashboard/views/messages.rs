@@ -171,7 +171,7 @@ fn delivery_label(cx: &ViewContext<'_>, delivery: &Delivery) -> String {
     }
 }
 
-/// The object of a delivery as kubectl names it; only the kind for a list or a watch.
+/// The object's name in kubectl format, or only its kind for a list or watch.
 fn object_name(delivery: &Delivery) -> Option<String> {
     let (kind, key) = delivery.object.as_ref()?;
     let is_collection = key.name.is_empty();
@@ -246,7 +246,7 @@ fn format_latency(cx: &ViewContext<'_>, by_id: &DeliveryIndex<'_>, delivery: &De
     number_format::span(cx.lang, span)
 }
 
-/// The causes and the consequences of a delivery, itself included.
+/// Returns a delivery together with its causes and effects.
 fn causally_related(
     cx: &ViewContext<'_>,
     by_id: &DeliveryIndex<'_>,
@@ -262,7 +262,7 @@ fn causally_related(
     forward
 }
 
-/// The causes of a delivery, the nearest first.
+/// Sorted with the most direct cause first.
 fn causes<'a>(by_id: &DeliveryIndex<'a>, id: EventId) -> Vec<&'a Delivery> {
     let mut causes: Vec<&Delivery> = Vec::new();
     let mut next = by_id.get(&id).map(|delivery| delivery.cause);

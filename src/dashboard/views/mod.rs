@@ -3,37 +3,37 @@
 //! To add a view, define a `VIEW` in a new file and add it to [`VIEWS`]. Put its strings in a file of the
 //! same name in [`crate::texts::dashboard::views`].
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `map` | Harita: the cluster as a picture |
-//! | `cluster_map_list` | the same as a list: every machine with all that runs there |
-//! | `zone_summary` | the summary by zone of a large cluster |
-//! | `resource_request_bars` | requests against capacities |
-//! | `process_detail` | a process as a cell, and its page |
-//! | `objects` | Nesne: kinds, and the objects of a kind |
-//! | `system_objects` | which objects of the cluster itself are folded away |
+//! | `map` | the cluster map (Harita) |
+//! | `cluster_map_list` | the cluster map as a list of machines |
+//! | `zone_summary` | per-zone summaries for large clusters |
+//! | `resource_request_bars` | resource request and capacity bars |
+//! | `process_detail` | process cells and detail pages |
+//! | `objects` | the objects view (Nesne) |
+//! | `system_objects` | collapsing of system objects |
 //! | `object_table` | the layout and styling of object tables |
-//! | `object_detail` | one object |
-//! | `events` | Olay: the log, and one fact |
-//! | `messages` | İleti: messages between lanes, and one message |
+//! | `object_detail` | the object detail page |
+//! | `events` | the event log view (Olay) |
+//! | `messages` | the messages view (İleti) |
 //! | `object_story` | a sequence diagram of the messages about one object |
-//! | `raft_election` `raft_tables` | Raft: etcd's members as a picture, and in numbers |
-//! | `scheduler` | Zamanlayıcı: decisions and their tables |
-//! | `net` | Ağ: Services, endpoints, rules, requests |
+//! | `raft_election` `raft_tables` | the Raft view's diagram and tables |
+//! | `scheduler` | the scheduler view (Zamanlayıcı) |
+//! | `net` | the network view (Ağ) |
 //! | `traffic_state` | whether each client's requests arrive, and where they fail |
-//! | `api_requests` | İstek: calls, and the stages of one |
-//! | `api_call_diagram` `client_request_diagram` `work_queue_diagram` | the diagrams of a call, of a client's request, of a controller |
+//! | `api_requests` | the API requests view (İstek) |
+//! | `api_call_diagram` `client_request_diagram` `work_queue_diagram` | flow diagrams of API calls, client requests and work queues |
 //! | `request_details` | a client's request paths; DNS records; an object before and after a call |
-//! | `etcd` | etcd: its keys as a tree, and values as stored on disk |
-//! | `controllers` | Denetleyici: each controller with its queue |
-//! | `verdict` | Sonuç: the verdict with its reasons and assumptions |
-//! | `metrics` | Metrik: a chart, and the same run in figures |
+//! | `etcd` | the etcd key tree and stored values |
+//! | `controllers` | the controllers view (Denetleyici) |
+//! | `verdict` | the verdict view (Sonuç) |
+//! | `metrics` | the metrics view (Metrik) |
 //! | `autoscaler_chart` | an autoscaler's load, metrics, pods and formula |
 //! | `time_series` | plots of requests and pods |
-//! | `why` | Neden?: the chain of causes |
-//! | `compare` | Fark: field differences between two points in time or branches |
+//! | `why` | the causal chain view (Neden?) |
+//! | `compare` | the comparison view (Fark) |
 //! | `branch_outcomes` | the outcomes of two branches |
-//! | `headline` | the headline of a page: its view's, or one made from what it shows |
+//! | `headline` | page headlines |
 //! | `figure_models` | the views' models for the book's figures |
 //! | `shared_helpers` | helpers shared by views |
 //! | `format_fact_fields` | formats the named fields of a fact |
@@ -186,7 +186,7 @@ impl View {
         self.key.map_or_else(|| format!(": {} enter", self.id), String::from)
     }
 
-    /// Why the view has nothing to show in this kind of cluster, if that is so.
+    /// Explains why the view is empty for this type of cluster, or returns `None`.
     fn empty_reason(&self, cx: &ViewContext<'_>) -> Option<String> {
         let (plan, args) = (cx.run.plan(), [("view", self.name.template(cx.lang))]);
         if plan.is_etcd_alone() && !ETCD_ONLY_VIEWS.contains(&self.id) {

@@ -28,7 +28,7 @@ use super::{View, traffic_state};
 
 /// With more Services than this, only the opened one shows its endpoints and rules.
 const EXPANDED_SERVICES_MAX: usize = 4;
-/// With more nodes than this, those whose rules are up to date are only counted.
+/// Above this node count, nodes with up-to-date rules are counted instead of listed.
 const NODES_MAX: usize = 12;
 /// The maximum number of Services in the table. Use the filter to find others.
 const ROWS_MAX: usize = 200;
@@ -253,7 +253,7 @@ fn ingress_table(cx: &ViewContext<'_>) -> Block {
     Block::Table(Table { columns, rows: rows.collect(), empty: String::new() })
 }
 
-/// Why requests were lost: `yanıt gelmedi: 12, …`.
+/// For example, `yanıt gelmedi: 12, …`.
 fn format_loss_reasons(cx: &ViewContext<'_>, counts: &RequestCounts) -> String {
     let parts = counts.lost.iter().map(|(reason, count)| {
         format!(
@@ -265,7 +265,7 @@ fn format_loss_reasons(cx: &ViewContext<'_>, counts: &RequestCounts) -> String {
     parts.collect::<Vec<_>>().join(", ")
 }
 
-/// A Service's endpoints and its rules on the nodes.
+/// Shows a Service's endpoints and each node's proxy rules.
 fn service_blocks(cx: &ViewContext<'_>, key: &ObjectKey) -> Vec<Block> {
     let args = [("service", display_key(key))];
     vec![

@@ -144,7 +144,7 @@ fn condition_blocks(cx: &ViewContext<'_>, object: &Object) -> Vec<Block> {
     vec![Block::Heading(Text::new(Role::Title, tr(W::Conditions))), Block::Table(table)]
 }
 
-/// The Events about an object, the newest last.
+/// Sorted oldest first.
 fn events_about<'s>(cx: &ViewContext<'s>, kind: Kind, key: &ObjectKey) -> Vec<&'s Event> {
     let events =
         cx.seen.model.of::<Event>().filter(|event| {

@@ -30,7 +30,7 @@ const BOOKKEEPING_KINDS: [Kind; 5] =
 
 /// The participants of the diagram, in lane order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum SequenceParty {
+enum Participant {
     User,
     Controller,
     Scheduler,
@@ -40,14 +40,14 @@ enum SequenceParty {
 }
 
 struct SequenceStep {
-    /// None for a watch event.
+    /// `None` for a watch event.
     fact: Option<FactId>,
-    from: SequenceParty,
-    to: SequenceParty,
+    from: Participant,
+    to: Participant,
     label: String,
 }
 
-/// The last facts, the newest first.
+/// Sorted newest first.
 fn latest_facts<'s>(cx: &ViewContext<'s>) -> impl Iterator<Item = (FactId, &'s Fact)> {
     let facts = &cx.seen.facts;
     let count = u32::try_from(facts.len()).unwrap_or(u32::MAX);
@@ -86,12 +86,11 @@ pub(super) fn page(cx: &ViewContext<'_>) -> Page {
     let mut steps =
         focused_object(cx).map(|(kind, key)| object_steps(cx, kind, &key)).unwrap_or_default();
     let earlier = steps.drain(..steps.len().saturating_sub(ARROWS_MAX)).count();
-    let mut parties: Vec<&SequenceParty> =
+    let mut parties: Vec<&Participant> =
         steps.iter().flat_map(|step| [&step.from, &step.to]).collect();
     parties.sort();
     parties.dedup();
-    let lane =
-        |party: &SequenceParty| parties.iter().position(|other| *other == party).unwrap_or(0);
+    let lane = |party: &Participant| parties.iter().position(|other| *other == party).unwrap_or(0);
     let arrow = |step: &SequenceStep| {
         let at = step.fact.and_then(|id| cx.seen.facts.get(id)).map(|fact| fact.at);
         LaneArrow {
@@ -108,7 +107,7 @@ pub(super) fn page(cx: &ViewContext<'_>) -> Page {
     let diagram = if steps.is_empty() {
         Block::Prose(vec![Text::plain(W::Nothing.text(lang))])
     } else {
-        let lanes = parties.iter().map(|party| party_name(cx, party)).collect();
+        let lanes = parties.iter().map(|party| participant_name(cx, party)).collect();
         Block::Lanes(Lanes { lanes, arrows: steps.iter().map(arrow).collect() })
     };
     let all_link = ChainLink {
@@ -124,14 +123,14 @@ pub(super) fn page(cx: &ViewContext<'_>) -> Page {
     Page { title, blocks: vec![diagram, Block::Chain(vec![all_link])] }
 }
 
-fn party_name(cx: &ViewContext<'_>, party: &SequenceParty) -> String {
+fn participant_name(cx: &ViewContext<'_>, party: &Participant) -> String {
     let key = match party {
-        SequenceParty::User => W::User,
-        SequenceParty::Controller => W::Controller,
-        SequenceParty::Scheduler => W::Scheduler,
-        SequenceParty::Api => W::Api,
-        SequenceParty::Kubelet(node) => return format!("kubelet@{node}"),
-        SequenceParty::Runtime => return "containerd".to_owned(),
+        Participant::User => W::User,
+        Participant::Controller => W::Controller,
+        Participant::Scheduler => W::Scheduler,
+        Participant::Api => W::Api,
+        Participant::Kubelet(node) => return format!("kubelet@{node}"),
+        Participant::Runtime => return "containerd".to_owned(),
     };
     key.text(cx.lang).to_owned()
 }
@@ -177,7 +176,7 @@ fn object_steps(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Sequen
         let watch = steps.last().and_then(|last| watch_event_label(&last.from, &from));
         steps.extend(watch.map(|key| SequenceStep {
             fact: None,
-            from: SequenceParty::Api,
+            from: Participant::Api,
             to: from.clone(),
             label: key.text(cx.lang).to_owned(),
         }));
@@ -199,25 +198,25 @@ fn node_of(kind: Kind, key: &ObjectKey, newest_first: &[(FactId, &Fact)]) -> Str
     newest_first.iter().find_map(pod_node).unwrap_or_default()
 }
 
-/// The label of the watch event that notified `reader` of a write by `infer_writer`.
-fn watch_event_label(writer: &SequenceParty, reader: &SequenceParty) -> Option<W> {
+/// The label of the watch event that notifies the reader of the writer's change.
+fn watch_event_label(writer: &Participant, reader: &Participant) -> Option<W> {
     match (writer, reader) {
-        (SequenceParty::User | SequenceParty::Controller, SequenceParty::Scheduler) => {
+        (Participant::User | Participant::Controller, Participant::Scheduler) => {
             Some(W::SeesUnbound)
         }
-        (SequenceParty::Scheduler, SequenceParty::Kubelet(_)) => Some(W::SeesBound),
-        (SequenceParty::User, SequenceParty::Controller) => Some(W::SeesChange),
+        (Participant::Scheduler, Participant::Kubelet(_)) => Some(W::SeesBound),
+        (Participant::User, Participant::Controller) => Some(W::SeesChange),
         _ => None,
     }
 }
 
 /// Infers from its cause whether a write came from the user or from a component.
-fn infer_writer(cx: &ViewContext<'_>, id: FactId) -> SequenceParty {
+fn infer_writer(cx: &ViewContext<'_>, id: FactId) -> Participant {
     let facts = &cx.seen.facts;
     match facts.causes(id).next().and_then(|cause| facts.get(cause)).map(|cause| &cause.what) {
-        None | Some(FactKind::Noted(Note::Kubectl { .. })) => SequenceParty::User,
-        Some(FactKind::Noted(Note::Decision(_))) => SequenceParty::Scheduler,
-        Some(FactKind::Noted(_) | FactKind::Changed(_)) => SequenceParty::Controller,
+        None | Some(FactKind::Noted(Note::Kubectl { .. })) => Participant::User,
+        Some(FactKind::Noted(Note::Decision(_))) => Participant::Scheduler,
+        Some(FactKind::Noted(_) | FactKind::Changed(_)) => Participant::Controller,
     }
 }
 
@@ -227,8 +226,8 @@ fn step_from_fact(
     (id, fact): (FactId, &Fact),
     (kind, key): (Kind, &ObjectKey),
     node: &Str,
-) -> Option<(SequenceParty, SequenceParty, String)> {
-    let kubelet = || SequenceParty::Kubelet(node.clone());
+) -> Option<(Participant, Participant, String)> {
+    let kubelet = || Participant::Kubelet(node.clone());
     let change = match &fact.what {
         FactKind::Changed(change) => change,
         FactKind::Noted(Note::Fault { .. }) => {
@@ -237,12 +236,12 @@ fn step_from_fact(
         FactKind::Noted(Note::Denied(denial)) => {
             let args =
                 [("user", denial.user.to_string()), ("code", denial.reason.code().to_string())];
-            return Some((SequenceParty::Api, SequenceParty::User, W::Denied.fill(cx.lang, &args)));
+            return Some((Participant::Api, Participant::User, W::Denied.fill(cx.lang, &args)));
         }
         FactKind::Noted(Note::EvictionRefused { .. }) => {
             return Some((
-                SequenceParty::Api,
-                SequenceParty::User,
+                Participant::Api,
+                Participant::User,
                 W::EvictionRefused.text(cx.lang).to_owned(),
             ));
         }
@@ -252,34 +251,34 @@ fn step_from_fact(
     fact_fields(fact, cx).iter().find_map(|fields| {
         let has_owner = fields.field("owner").is_some();
         let sender = || {
-            if has_owner || is_dependent { SequenceParty::Controller } else { infer_writer(cx, id) }
+            if has_owner || is_dependent { Participant::Controller } else { infer_writer(cx, id) }
         };
         let (from, to, key) = match fields.what {
             "object.created" if kind == Kind::Node && !is_dependent => {
-                (kubelet(), SequenceParty::Api, W::Register)
+                (kubelet(), Participant::Api, W::Register)
             }
-            "object.created" => (sender(), SequenceParty::Api, W::Create),
-            "object.scaled" => (sender(), SequenceParty::Api, W::Scale),
-            "object.terminating" => (sender(), SequenceParty::Api, W::Delete),
+            "object.created" => (sender(), Participant::Api, W::Create),
+            "object.scaled" => (sender(), Participant::Api, W::Scale),
+            "object.terminating" => (sender(), Participant::Api, W::Delete),
             _ if is_dependent => return None,
-            "object.deleted" => (SequenceParty::Api, SequenceParty::Api, W::Deleted),
-            "deployment.template" => (sender(), SequenceParty::Api, W::Template),
-            "deployment.progress" => (SequenceParty::Controller, SequenceParty::Api, W::Progress),
+            "object.deleted" => (Participant::Api, Participant::Api, W::Deleted),
+            "deployment.template" => (sender(), Participant::Api, W::Template),
+            "deployment.progress" => (Participant::Controller, Participant::Api, W::Progress),
             "node.cordoned" if field(fields, "cordoned") == "true" => {
-                (sender(), SequenceParty::Api, W::Cordon)
+                (sender(), Participant::Api, W::Cordon)
             }
-            "node.cordoned" => (sender(), SequenceParty::Api, W::Uncordon),
-            "node.tainted" => (sender(), SequenceParty::Api, W::Taint),
-            "node.untainted" => (sender(), SequenceParty::Api, W::Untaint),
+            "node.cordoned" => (sender(), Participant::Api, W::Uncordon),
+            "node.tainted" => (sender(), Participant::Api, W::Taint),
+            "node.untainted" => (sender(), Participant::Api, W::Untaint),
             "object.changed"
-                if sender() == SequenceParty::User && !matches!(kind, Kind::Pod | Kind::Node) =>
+                if sender() == Participant::User && !matches!(kind, Kind::Pod | Kind::Node) =>
             {
-                (SequenceParty::User, SequenceParty::Api, W::Update)
+                (Participant::User, Participant::Api, W::Update)
             }
             "object.columns" | "budget.counted" | "quota.used" | "endpoints.ready" => {
                 return Some((
-                    SequenceParty::Controller,
-                    SequenceParty::Api,
+                    Participant::Controller,
+                    Participant::Api,
                     text_without_icon(&fact_text(fields, cx)),
                 ));
             }
@@ -295,8 +294,8 @@ fn step_from_fact(
 fn status_step(
     fields: &FactFields,
     change: &ObjectChange,
-    kubelet: SequenceParty,
-) -> Option<(SequenceParty, SequenceParty, W)> {
+    kubelet: Participant,
+) -> Option<(Participant, Participant, W)> {
     // The node controller marks a pod unready without changing its container statuses.
     let is_marked = matches!(&change.new, Some(Object::Pod(pod))
         if pod.status.container_statuses.iter().all(|status| status.ready));
@@ -304,24 +303,24 @@ fn status_step(
         && field(fields, "source") == "kubelet"
         && fields.object.as_ref().is_some_and(|(kind, _)| *kind == Kind::Pod);
     let (from, key) = match fields.what {
-        "pod.bound" => (SequenceParty::Scheduler, W::Bind),
-        "pod.unschedulable" => (SequenceParty::Scheduler, W::Unschedulable),
+        "pod.bound" => (Participant::Scheduler, W::Bind),
+        "pod.unschedulable" => (Participant::Scheduler, W::Unschedulable),
         "pod.ready" if field(fields, "ready") == "true" => (kubelet, W::Ready),
-        "pod.ready" if is_marked => (SequenceParty::Controller, W::MarkedUnready),
+        "pod.ready" if is_marked => (Participant::Controller, W::MarkedUnready),
         "pod.ready" => (kubelet, W::Unready),
         "pod.restarted" => (kubelet, W::Restarted),
         "pod.phase" if ["Succeeded", "Failed"].contains(&field(fields, "to")) => {
             (kubelet, W::Ended)
         }
         "node.ready" if field(fields, "status") == "Unknown" => {
-            (SequenceParty::Controller, W::NodeUnknown)
+            (Participant::Controller, W::NodeUnknown)
         }
         "node.ready" => (kubelet, W::NodeStatus),
         "event" if is_from_kubelet && field(fields, "reason") == "Started" => {
-            return Some((kubelet, SequenceParty::Runtime, W::Start));
+            return Some((kubelet, Participant::Runtime, W::Start));
         }
         "event" if is_from_kubelet && field(fields, "type") == "Warning" => (kubelet, W::Problem),
         _ => return None,
     };
-    Some((from, SequenceParty::Api, key))
+    Some((from, Participant::Api, key))
 }

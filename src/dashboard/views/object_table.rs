@@ -140,7 +140,7 @@ fn extra_columns(kind: Kind) -> impl Iterator<Item = (usize, &'static str)> {
     extra.map(|(index, heading)| (index, heading.name))
 }
 
-/// The API's `value` of a column, unless the dashboard colours, shortens or translates it.
+/// Formats a printer column's value. Some columns are coloured, shortened or translated.
 fn cell(cx: &ViewContext<'_>, object: &Object, column_name: &str, value: &str) -> Text {
     match (object, column_name) {
         (Object::Pod(pod), "Ready") => Text::plain(ready_containers(pod)),
@@ -175,7 +175,7 @@ fn node_status(cx: &ViewContext<'_>, node: &Node) -> Text {
     if node.spec.unschedulable { status.and(Role::Warning, ",SchedulingDisabled") } else { status }
 }
 
-/// The ports without their node ports.
+/// Omits node ports.
 fn service_ports(service: &Service) -> Text {
     let ports = service.spec.ports.iter().map(|port| {
         let protocol = if port.protocol.is_empty() { "TCP" } else { port.protocol.as_str() };
@@ -184,7 +184,7 @@ fn service_ports(service: &Service) -> Text {
     Text::plain(ports.collect::<Vec<_>>().join(","))
 }
 
-/// Every endpoint; those that are not ready are in parentheses.
+/// Lists all endpoints, with unready ones in parentheses.
 fn endpoints(slice: &EndpointSlice) -> Text {
     slice.endpoints.iter().fold(Text::default(), |text, endpoint| {
         let gap = if text.0.is_empty() { "" } else { "," };
@@ -196,7 +196,7 @@ fn endpoints(slice: &EndpointSlice) -> Text {
     })
 }
 
-/// `23%/80%`, if the only metric is a resource's utilization.
+/// Formats utilization as `23%/80%`, if resource utilization is the only metric.
 fn utilization(autoscaler: &HorizontalPodAutoscaler) -> Option<String> {
     let [metric] = &autoscaler.spec.metrics[..] else { return None };
     let target = metric.resource.as_ref()?.target.average_utilization?;

@@ -64,7 +64,7 @@ fn collapse_system_rows(cx: &ViewContext<'_>, (kind, is_unfolded): (Kind, bool),
     }
 }
 
-/// All kinds that have objects.
+/// Lists the kinds that have at least one object.
 fn page(cx: &ViewContext<'_>) -> Page {
     let tr = |key: ObjectViewText| key.text(cx.lang);
     let columns = vec![

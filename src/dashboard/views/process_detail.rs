@@ -14,8 +14,8 @@ use super::shared_helpers::{fact_summary, is_alive, process_name};
 /// The maximum number of recent facts on a process page.
 const FACTS_MAX: usize = 30;
 
-pub(super) const fn is_control_plane(seat: ActorRole) -> bool {
-    match seat {
+pub(super) const fn is_control_plane(role: ActorRole) -> bool {
+    match role {
         ActorRole::ApiServer(_)
         | ActorRole::Etcd(_)
         | ActorRole::Scheduler(_)

@@ -366,7 +366,7 @@ fn log_entry_text(
     Text::plain(format!("{term} ")).and(role, format!("{sign} {}", key.text(cx.lang)))
 }
 
-/// The quorum, and how long there was no leader.
+/// Shows the quorum and the time spent without a leader.
 fn quorum_summary(cx: &ViewContext<'_>, members: &[MemberSnapshot]) -> Vec<(String, Text)> {
     let (lang, metrics) = (cx.lang, &cx.seen.metrics);
     let majority = members.first().map_or(0, |member| member.majority);

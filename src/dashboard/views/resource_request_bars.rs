@@ -1,4 +1,4 @@
-//! Bars of pod resource requests against node capacity.
+//! Bars that compare pod resource requests with node capacity.
 
 use crate::api::quantity::Format;
 use crate::api::{Node, Quantity};

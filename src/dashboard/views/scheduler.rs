@@ -1,4 +1,4 @@
-//! The scheduler view (Zamanlayıcı): the latest scheduling decisions, and the table behind one.
+//! The scheduler view (Zamanlayıcı): recent scheduling decisions and their node scores.
 
 use std::cmp::Reverse;
 

@@ -46,8 +46,8 @@ pub(super) fn display_key(key: &ObjectKey) -> String {
     if key.namespace == "default" { key.name.to_string() } else { key.to_string() }
 }
 
-pub(super) const fn role_for_tone(tone: LineSeverity) -> Role {
-    match tone {
+pub(super) const fn role_for_severity(severity: LineSeverity) -> Role {
+    match severity {
         LineSeverity::Good => Role::Good,
         LineSeverity::Neutral => Role::Plain,
         LineSeverity::Faint => Role::Faint,
@@ -67,8 +67,8 @@ pub(super) fn fact_text(fields: &FactFields, cx: &ViewContext<'_>) -> Text {
             CollapsedRowText::SameEndpoints.fill(cx.lang, &fields.fields),
         );
     }
-    let (tone, sentence) = format_fact(fields, cx.lang);
-    let role = role_for_tone(tone);
+    let (severity, sentence) = format_fact(fields, cx.lang);
+    let role = role_for_severity(severity);
     match role.sign(cx.ascii) {
         Some(_) => Text::state(role, sentence, cx.ascii),
         None => Text::new(role, sentence),
@@ -200,7 +200,7 @@ pub(super) fn count_all_pod_states(model: &CommittedState) -> StateCounts<'_> {
     states
 }
 
-/// How many of a pod's containers are ready: `1/2`.
+/// Formats the ready container count, such as `1/2`.
 pub(super) fn ready_containers(pod: &Pod) -> String {
     let ready = pod.status.container_statuses.iter().filter(|status| status.ready).count();
     format!("{ready}/{}", pod.spec.containers.len())

@@ -1,4 +1,4 @@
-//! Plots of requests and of pods from the start to the cursor, and the chart of a run without an autoscaler.
+//! Builds request and pod count plots, and the default chart for runs without an autoscaler.
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Object, ObjectKey, WorkloadProgress};
@@ -13,9 +13,9 @@ use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel as W};
 use super::metrics::{WORKLOAD_KINDS, workload_progress};
 use super::shared_helpers::display_key;
 
-/// How many points a sampled curve has across the whole time axis.
+/// The number of samples across the time axis.
 pub(super) const SAMPLES: u64 = 600;
-/// Request counts are averaged over a 60th of the time axis: single seconds are mostly noise.
+/// Request counts are averaged into this many buckets, because per-second counts are noisy.
 const AVERAGING_BUCKETS: u64 = 60;
 /// The maximum number of workloads to plot.
 const WORKLOADS_MAX: usize = 6;
@@ -33,7 +33,6 @@ pub(super) fn empty_chart(cx: &ViewContext<'_>) -> MetricsChart {
     }
 }
 
-/// A plot of one curve.
 pub(super) fn plot(subject: PlotKind, title: &str, actual: StepCurve) -> Plot {
     Plot {
         subject,

@@ -1,4 +1,4 @@
-//! Whether the requests of each client arrive, and at which Service of their path they fail.
+//! Reports whether each client's requests succeed, and at which Service they fail.
 
 use crate::api::{Kind, ObjectKey};
 use crate::dashboard::page_model::{Role, Text};
@@ -16,7 +16,7 @@ use super::headline::new;
 use super::shared_helpers::display_key;
 use super::system_objects::is_system;
 
-/// A client that has sent nothing for longer than this has stopped.
+/// A client is considered stopped after this much idle time.
 pub(super) const CLIENT_IDLE_TIMEOUT: Span = Span::secs(10);
 
 /// The request that represents a client's current state, or `None` if the client has stopped.
@@ -40,7 +40,7 @@ pub(super) fn visited_services(path: &RequestPath) -> Vec<&ObjectKey> {
     services
 }
 
-/// A request's path in one line: `✔ frontend → ✔ backend → ✖ database`.
+/// For example, `✔ frontend → ✔ backend → ✖ database`.
 pub(super) fn format_path(path: &RequestPath) -> Text {
     let services = visited_services(path);
     services.iter().enumerate().fold(Text::default(), |text, (index, service)| {

@@ -37,15 +37,15 @@ pub(super) const CLUSTER_IP: Purpose = Purpose::named("cluster-ip");
 /// The random stream for watch timeouts.
 pub(super) const WATCH_TIMEOUT: Purpose = Purpose::named("watch-life");
 
-/// A key that is read only to see whether etcd answers, and at which revision.
+/// The key read to check etcd's health and current revision.
 pub(super) const HEALTH_KEY: Key = arcstr::literal!("/registry/health");
 
 /// The interval between watch maintenance runs.
 const HOUSEKEEPING_PERIOD: Span = Span::secs(1);
 
-/// One API server.
+/// A simulated kube-apiserver.
 ///
-/// It keeps nothing on disk: after a crash it lists everything from etcd again.
+/// It has no persistent state and relists everything from etcd after a crash.
 #[derive(Clone, Debug)]
 pub struct ApiServer {
     pub(super) config: Config,
@@ -90,7 +90,7 @@ pub struct ApiServer {
     /// The purpose of each etcd watch, by watch ID.
     pub(super) etcd_watches: FixedMap<i64, super::watches::EtcdWatchConsumer>,
     pub(super) next_etcd_watch: i64,
-    /// Responses that outside clients have not collected yet, by request number.
+    /// Responses waiting to be collected by external clients, by request number.
     pub(super) external_results: OrderedMap<u64, ExternalResult>,
     /// Whether call notes include stages and admission changes. Survives a crash.
     pub(crate) describes_calls: bool,
@@ -193,7 +193,7 @@ impl ApiServer {
         &self.config.encryption
     }
 
-    /// Whether its feature gates let it serve a kind.
+    /// Whether `kind` is enabled by the server's feature gates.
     #[doc(hidden)]
     pub fn serves_kind(&self, kind: Kind) -> bool {
         self.config.gates.serve(kind)
@@ -379,7 +379,6 @@ pub(super) fn cached_kinds() -> impl Iterator<Item = Kind> {
     Kind::ALL.into_iter().filter(|kind| is_cached(*kind))
 }
 
-/// Whether `kind` has a watch cache.
 pub(super) const fn is_cached(kind: Kind) -> bool {
     matches!(kind.facts().effect, KindSupport::Simulated)
         && !matches!(

@@ -28,7 +28,7 @@ use super::in_flight_requests::InFlightRequest;
 /// The supported API version of audit policies.
 const API_VERSION: Str = arcstr::literal!("audit.k8s.io/v1");
 
-/// `--audit-policy-file`: a `Policy` of `audit.k8s.io/v1`.
+/// An `audit.k8s.io/v1` `Policy`, as set by `--audit-policy-file`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AuditPolicy {
     omit_stages: Vec<AuditStage>,
@@ -108,15 +108,15 @@ impl AuditPolicy {
 
 impl AuditRule {
     fn matches(&self, attrs: &AuditAttributes<'_>) -> bool {
-        let has =
+        let matches_any =
             |list: &[Str], value: &str| list.is_empty() || list.iter().any(|entry| entry == value);
         let is_resource_rule = !self.namespaces.is_empty() || !self.resources.is_empty();
-        has(&self.users, &attrs.identity.user)
+        matches_any(&self.users, &attrs.identity.user)
             && (self.user_groups.is_empty()
                 || self.user_groups.iter().any(|group| attrs.identity.is_in_group(group)))
-            && has(&self.verbs, attrs.verb)
+            && matches_any(&self.verbs, attrs.verb)
             && (is_resource_rule || self.paths.is_empty())
-            && has(&self.namespaces, &attrs.key.namespace)
+            && matches_any(&self.namespaces, &attrs.key.namespace)
             && (self.resources.is_empty()
                 || self.resources.iter().any(|resources| resources.matches(attrs)))
     }
@@ -150,7 +150,7 @@ impl SettingValue for AuditPolicy {
         }
         let AuditPolicyFile { api_version, kind, omit_stages, rules, .. } =
             serde_json::from_str(text).ok()?;
-        // Upstream refuses a policy without rules.
+        // Upstream rejects a policy without rules.
         let is_policy = kind == "Policy" && api_version == API_VERSION && !rules.is_empty();
         is_policy.then_some(AuditPolicy { omit_stages, rules })
     }

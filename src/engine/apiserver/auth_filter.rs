@@ -67,7 +67,7 @@ fn authorizer_error(error: &str) -> Status {
     status_errors::error_status(StatusReason::InternalError, message)
 }
 
-/// What a user must be allowed in order to impersonate: the user or service account, and each group.
+/// The permissions required for impersonation: one for the user or service account, and one per group.
 pub(super) fn impersonation_attributes(
     target: &ActsAs,
 ) -> impl Iterator<Item = AuthzAttributes<'_>> {

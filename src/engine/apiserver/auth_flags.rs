@@ -13,7 +13,7 @@ use super::authorize::{AbacPolicyFile, is_authorization_mode};
 /// The authentication and authorization settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuthFlags {
-    /// The authorities whose client certificates are trusted. Default: the cluster's own, `kubernetes`.
+    /// The trusted client CAs. Default: the cluster CA, `kubernetes`.
     pub client_cas: FlagList,
     /// The static bearer tokens. Default: none.
     pub tokens: TokenFile,
@@ -87,7 +87,7 @@ pub struct FlagValue(pub Str);
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FlagList(pub Vec<Str>);
 
-/// Authorizers by name.
+/// The authorizer names from `--authorization-mode`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuthorizationModes(pub Vec<Str>);
 

@@ -49,7 +49,7 @@ const AUTHENTICATED: &str = "system:authenticated";
 const UNAUTHENTICATED: &str = "system:unauthenticated";
 const ANONYMOUS: &str = "system:anonymous";
 const ACCOUNT_PREFIX: &str = "system:serviceaccount:";
-/// The administrator of a kubeadm cluster, and the group in the certificate.
+/// The user name and group of kubeadm's admin certificate.
 const ADMIN: &str = "kubernetes-admin";
 const ADMINS: &str = "kubeadm:cluster-admins";
 
@@ -133,14 +133,14 @@ impl UserIdentity {
     }
 }
 
-/// The user that a subject names: `ayse` for `/O=dev/CN=ayse`.
+/// Extracts the user name from a subject: `ayse` from `/O=dev/CN=ayse`.
 pub(super) fn common_name(subject: &Str) -> Str {
     let parts = subject.strip_prefix('/').map(|parts| parts.split('/'));
     let name = parts.and_then(|mut parts| parts.find_map(|part| part.strip_prefix("CN=")));
     name.map_or_else(|| subject.clone(), Str::from)
 }
 
-/// The groups of a service account, `NAMESPACE:NAME`.
+/// `account` has the form `NAMESPACE:NAME`.
 fn account_groups(account: &str) -> [Str; 2] {
     let namespace = account.split(':').next().unwrap_or_default();
     ["system:serviceaccounts".into(), arcstr::format!("system:serviceaccounts:{namespace}")]

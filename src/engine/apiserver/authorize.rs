@@ -1,4 +1,4 @@
-//! Step 2, authorization: a chain of authorizers, of which the first with an opinion decides.
+//! Step 2, authorization: runs the authorizers in order until one makes a decision.
 //!
 //! The default is kubeadm's `--authorization-mode=Node,RBAC`. A request that no authorizer allows is
 //! forbidden. The `system:masters` group bypasses the chain, and its access can be revoked only by replacing
@@ -49,7 +49,7 @@ pub(super) struct AuthzAttributes<'a> {
     /// `get`, `list`, `watch`, `create`, `update`, `patch`, `delete`.
     pub(super) verb: &'a str,
     pub(super) resource: AuthzResource<'a>,
-    /// `status`, `scale`, `eviction` …; empty for the object itself.
+    /// The subresource, such as `status` or `scale`. Empty for the main resource.
     pub(super) subresource: &'a str,
     /// Empty for all namespaces and for cluster-scoped kinds.
     pub(super) namespace: &'a str,

@@ -143,7 +143,7 @@ fn storage_class() -> Object {
     class.into()
 }
 
-/// The Service through which pods reach the API servers: the first address of the range.
+/// Builds the `kubernetes` Service, which gets the first IP of the Service range.
 fn kubernetes_service(config: &Config) -> Object {
     let mut service =
         Service { metadata: ObjectMeta::named(NS_DEFAULT, SERVICE), ..Service::default() };

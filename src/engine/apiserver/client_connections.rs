@@ -1,4 +1,4 @@
-//! Client connections and the traffic over each.
+//! Client connections and their message counters.
 //!
 //! Like a socket, a connection exists only in this server's memory. Messages from a client without one get
 //! `Refused`, the equivalent of a TCP reset.

@@ -29,9 +29,9 @@ pub struct Config {
     pub max_mutating_requests_inflight: usize,
     /// How long an Event is kept. Default: 1 h.
     pub event_ttl: Span,
-    /// How long pods stay on a node that is not ready \[s\]. Default: 300.
+    /// The default toleration for a not-ready node, in seconds. Default: 300.
     pub default_not_ready_toleration_seconds: i64,
-    /// How long pods stay on a node that cannot be reached \[s\]. Default: 300.
+    /// The default toleration for an unreachable node, in seconds. Default: 300.
     pub default_unreachable_toleration_seconds: i64,
     /// The interval between etcd compactions. Zero disables them. Default: 5 min.
     pub etcd_compaction_interval: Span,
@@ -58,7 +58,7 @@ pub struct Config {
     pub encryption: Encryption,
     /// The audit policy. Default: no audit logging.
     pub audit: AuditPolicy,
-    /// Admission plugins that are switched off. Default: none.
+    /// The disabled admission plugins. Default: none.
     pub disabled_plugins: PluginNames,
     /// The processing time of a read. Default: 300 µs.
     ///
@@ -66,7 +66,7 @@ pub struct Config {
     pub read_cost: Span,
     /// The processing time of a write, excluding etcd. Default: 1 ms.
     ///
-    /// Simplified: as `read_cost`.
+    /// Simplified: see `read_cost`.
     pub write_cost: Span,
     /// Whether the server watches admission webhook configurations and policies. Default: no.
     pub registrations: bool,
@@ -141,7 +141,6 @@ impl Config {
     }
 }
 
-/// The admission plugin that keeps a kubelet to its own node and pods.
 const NODE_RESTRICTION: &str = "NodeRestriction";
 
 /// The upstream file that defines the feature gates.

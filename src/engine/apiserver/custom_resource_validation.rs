@@ -67,7 +67,7 @@ pub(super) fn prune_and_default(
         unknown.iter().map(|field| format!("unknown field {field:?}")).collect();
     let reason = format!("strict decoding error: {}", unknown.join(", "));
     if call.operation == Operation::Update {
-        // Upstream names no kind here.
+        // Upstream omits the kind from this message.
         let json = submitted.to_json().to_string();
         let message = format!(" \"\" is invalid: patch: Invalid value: {json:?}: {reason}");
         return Err(

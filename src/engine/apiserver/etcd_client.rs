@@ -1,4 +1,4 @@
-//! The API server's etcd client: which member gets a request, and which one has the watches.
+//! The API server's etcd client: routes requests and watches to etcd members.
 //!
 //! With a stacked etcd the server prefers the first member of its list, the local one. If that member refuses
 //! connections, cannot serve or times out, the server fails over to the next. In-flight requests are lost and
@@ -70,7 +70,7 @@ pub(super) struct EtcdClient {
     timer_armed: bool,
     last_response: SimTime,
     last_failover: SimTime,
-    /// Only for an external etcd.
+    /// Set only for an external etcd.
     rotation: Option<RoundRobinState>,
 }
 
@@ -175,7 +175,7 @@ impl EtcdClient {
         }
     }
 
-    /// Whether a request that has just failed may have been sent to the member with the watches.
+    /// Whether the last failed request may have gone to the member that serves the watches.
     pub(super) fn watch_member_may_have_failed(&self) -> bool {
         self.rotation.as_ref().is_none_or(|state| state.excluded.contains(&self.watch_member()))
     }
@@ -193,7 +193,6 @@ impl EtcdClient {
         silent.map(|(member, _)| *member).collect()
     }
 
-    /// Sends a message on the watch stream.
     pub(super) fn send_watch_request(&self, cx: &mut Cx<'_>, request: WatchRequest) {
         cx.stream(self.watch_member(), Msg::Etcd(EtcdIn::Watch(Box::new(request))));
     }

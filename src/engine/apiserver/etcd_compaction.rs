@@ -20,7 +20,7 @@ const KEY: Key = arcstr::literal!("compact_rev_key");
 pub(super) struct Compactor {
     /// The last known version of the key, which counts the claimed rounds.
     version: i64,
-    /// The revision seen at the last round; 0 at the first.
+    /// The revision seen in the previous round, initially 0.
     revision: Revision,
 }
 

@@ -1,4 +1,4 @@
-//! The etcd keys of objects, under the prefix of their kind. `/registry` is `--etcd-prefix`.
+//! Maps objects to etcd keys. `/registry` is the value of `--etcd-prefix`.
 
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::etcd::{Key, Value};
@@ -13,7 +13,7 @@ pub const fn prefix(kind: Kind) -> &'static str {
     kind.facts().etcd
 }
 
-/// The key of one object.
+/// The etcd key of an object.
 pub fn key(kind: Kind, object: &ObjectKey) -> Key {
     let prefix = prefix(kind);
     let ObjectKey { namespace, name } = object;
@@ -36,7 +36,7 @@ pub fn etcd_entries(object: &Object) -> impl Iterator<Item = (Key, Value)> {
     std::iter::once(entry).chain(claims)
 }
 
-/// The prefix of all objects of a kind in one namespace, or in all.
+/// The key prefix of a kind, optionally limited to one namespace.
 pub(super) fn list_prefix(kind: Kind, namespace: Option<&Str>) -> Key {
     match namespace {
         Some(namespace) => Key::from(format!("{}{namespace}/", prefix(kind))),
@@ -44,7 +44,7 @@ pub(super) fn list_prefix(kind: Kind, namespace: Option<&Str>) -> Key {
     }
 }
 
-/// Namespace and name from a key below the prefix of `kind`.
+/// Extracts the namespace and name from an etcd key.
 pub(super) fn parse_key(kind: Kind, key: &str) -> Option<ObjectKey> {
     let rest = key.strip_prefix(prefix(kind))?;
     if kind.is_namespaced() {
@@ -57,7 +57,7 @@ pub(super) fn parse_key(kind: Kind, key: &str) -> Option<ObjectKey> {
 
 /// The key that marks a Service IP as allocated.
 ///
-/// Upstream (since 1.33) keeps an `IPAddress` object there; its existence is the claim.
+/// Since 1.33, upstream reserves the IP by storing an `IPAddress` object at this key.
 pub(super) fn ip_address_key(address: &str) -> Key {
     Key::from(format!("/registry/ipaddresses/{address}"))
 }

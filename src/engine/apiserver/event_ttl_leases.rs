@@ -1,5 +1,5 @@
-//! The one-hour TTL of Events: each is attached to an etcd lease, and those of one minute share a
-//! lease so that etcd need not track one for each.
+//! Implements the one-hour TTL of Events with etcd leases. Events created within a minute share a lease,
+//! which reduces the load on etcd.
 //!
 //! Source: kubernetes/apiserver:pkg/storage/etcd3/lease_manager.go.
 

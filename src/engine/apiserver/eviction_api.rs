@@ -23,8 +23,8 @@ const MAX_DISRUPTED_PODS: usize = 2_000;
 
 /// Checks whether the pod may be evicted now.
 ///
-/// Errors: `TooManyRequests` while its budget does not allow it, `InternalError` when it has several
-/// budgets; or the budget must be written first.
+/// Errors: `TooManyRequests` if the budget blocks the eviction, `InternalError` if several budgets match, or
+/// the budget must be updated first.
 pub(super) fn check_eviction(call: &Attributes<'_>, pod: &Pod) -> Result<(), AdmissionStop> {
     // Finished, pending and terminating pods do not count as disruptions.
     let ignores_budget =

@@ -59,7 +59,7 @@ impl ApiServer {
         authorize(&identity, &attrs, &self.authz_context(now, &policy))
     }
 
-    /// Simplified: only RBAC and AlwaysAllow decide about non-resource URLs.
+    /// Simplified: only RBAC and AlwaysAllow authorize non-resource URLs.
     /// Source: kubernetes/apiserver:pkg/endpoints/handlers/responsewriters/errors.go `forbiddenMessage`.
     fn review_url(
         &self,

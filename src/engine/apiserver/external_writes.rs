@@ -37,7 +37,7 @@ impl ApiServer {
         }
     }
 
-    /// Whether the external write with this number has been answered.
+    /// Whether the response to an external write is available.
     #[doc(hidden)]
     pub fn has_result(&self, id: u64) -> bool {
         self.external_results.contains_key(&id)
@@ -55,8 +55,8 @@ impl InFlightRequest {
         self.external.as_ref().is_some_and(|write| write.dry_run)
     }
 
-    /// An empty list for the notes of admission plugins, if anyone reads them: an observer, or an
-    /// external client, which gets the warnings.
+    /// Returns an empty plugin trace if an observer or external client needs one. External clients get their
+    /// warnings from it.
     pub(super) fn admission_notes(&self, cx: &Cx<'_>) -> PluginTrace {
         (cx.tells_details() || self.external.is_some()).then(Vec::new)
     }

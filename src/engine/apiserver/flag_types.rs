@@ -29,7 +29,7 @@ impl PluginNames {
     }
 }
 
-/// A range of ports, both ends included.
+/// An inclusive range of ports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodePortRange {
     /// The lowest port.
@@ -50,14 +50,14 @@ impl Cidr {
         Str::from(format!("{a}.{b}.{c}.{d}"))
     }
 
-    /// Whether `address` can be given to a Service: neither the base nor the broadcast address.
+    /// Whether `address` is in the range, excluding the network and broadcast addresses.
     pub fn contains(&self, address: &str) -> bool {
         let last = self.base + (self.size() - 1);
         parse_address(address).is_some_and(|number| number > self.base && number < last)
     }
 }
 
-/// An IPv4 address as a number: four decimal parts, none with a leading zero.
+/// Parses a dotted-decimal IPv4 address. Rejects leading zeros.
 fn parse_address(text: &str) -> Option<u32> {
     let mut parts = text.split('.');
     let mut address = 0;

@@ -1,4 +1,4 @@
-//! In-flight requests: the concurrency limit, the waiting requests, and the steps each has passed.
+//! Tracks the state of in-flight requests and enforces concurrency limits.
 
 use std::sync::Arc;
 
@@ -213,7 +213,6 @@ impl InFlightRequests {
 }
 
 impl InFlightRequest {
-    /// A request that arrives now.
     pub(super) fn new(
         cx: &Cx<'_>,
         client: Option<Slot>,

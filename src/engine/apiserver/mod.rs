@@ -5,7 +5,7 @@
 //! by the same rules. Reads and watches are served from a cache fed by an etcd watch. No other component
 //! talks to etcd. Multiple servers share only etcd, whose transactions resolve all races.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `actor` | the actor: state and message dispatch |
 //! | `client_connections` | client connections |

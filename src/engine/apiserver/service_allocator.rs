@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn a_service_claims_an_address_and_its_node_ports() {
+    fn service_allocates_a_cluster_ip_and_node_ports() {
         let claims = allocation_keys(&allocated_service(ServiceType::NodePort));
         assert_eq!(claims.len(), 2);
         assert!(claims[0].starts_with("/registry/ipaddresses/10."));

@@ -91,7 +91,7 @@ pub(super) fn forbidden(resource: impl GroupResourceName, name: &str, detail: &s
     error_status(StatusReason::Forbidden, message)
 }
 
-/// 422 with every error that was found.
+/// 422: lists all field errors.
 pub(super) fn invalid(kind: Kind, name: &str, errors: &[FieldError]) -> Status {
     let kind = qualified_name(kind.name(), kind);
     let mut texts: Vec<String> = Vec::with_capacity(errors.len());

@@ -37,7 +37,6 @@ const PROGRESS: u8 = 251;
 pub(super) const BOOT: u8 = 252;
 
 impl ApiServer {
-    /// Asks etcd for all objects of a kind.
     pub(super) fn list_kind(&mut self, cx: &mut Cx<'_>, kind: Kind) {
         self.caches[kind.index()].sync = CacheSyncState::Listing;
         let range = RangeRequest::new(KeyRange::prefix(etcd_keys::prefix(kind)));

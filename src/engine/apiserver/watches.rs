@@ -24,9 +24,8 @@ const PROGRESS_ROUNDS: usize = 5;
 /// The recipient of an etcd watch's events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum EtcdWatchConsumer {
-    /// The cache of a kind.
     Cache(Kind),
-    /// One client's watch of a kind that has no cache.
+    /// A client that watches an uncached kind.
     Client(Slot, WatchId),
 }
 

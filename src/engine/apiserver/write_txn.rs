@@ -19,7 +19,7 @@ pub(super) const ALLOCATED: &str = "taken";
 #[derive(Clone, Debug)]
 pub(super) struct GuardedWrite {
     pub(super) key: Key,
-    /// The revision the object must still have; 0: it must not exist.
+    /// The expected revision, or 0 if the object must not exist.
     pub(super) expected: Revision,
     /// The object to store, with resource version 0, or `None` to delete the key.
     pub(super) object: Option<Object>,
@@ -76,7 +76,7 @@ fn delete_op(key: &Key) -> RequestOp {
     RequestOp::DeleteRange(DeleteRangeRequest::new(KeyRange::single(key.clone())))
 }
 
-/// A linearizable read of one key.
+/// Builds a linearizable read of one key.
 pub(super) fn read_request(key: &Key) -> RangeRequest {
     RangeRequest::new(KeyRange::single(key.clone()))
 }

@@ -1,4 +1,4 @@
-//! Handles etcd's response to a write: a response to the client, a retry, or an error.
+//! Handles the result of a write transaction by responding, retrying or failing.
 
 use crate::api::validation;
 use crate::wire::Cx;

@@ -61,12 +61,12 @@ enum InstanceState {
 /// The mutable state of a node group.
 #[derive(Clone, Debug)]
 struct CloudGroupState {
-    stages: Vec<(InstanceState, Timer)>,
+    instances: Vec<(InstanceState, Timer)>,
     /// The number of requested machines that could not be provisioned.
     failed: u32,
 }
 
-/// A cloud with its node groups.
+/// A simulated cloud provider and its node groups.
 #[derive(Clone, Debug)]
 pub struct SimulatedCloud {
     groups: Arc<[NodeGroup]>,
@@ -80,7 +80,7 @@ pub struct SimulatedCloud {
 }
 
 impl SimulatedCloud {
-    /// A cloud that reaches the API servers through `balancer`.
+    /// Creates a cloud provider that connects to the API servers through `balancer`.
     pub fn new(groups: Arc<[NodeGroup]>, clients: Vec<Slot>, balancer: Slot) -> Self {
         let stage = |exists: bool| {
             if exists {
@@ -90,7 +90,7 @@ impl SimulatedCloud {
             }
         };
         let state = |group: &NodeGroup| CloudGroupState {
-            stages: group
+            instances: group
                 .machines
                 .iter()
                 .map(|machine| (stage(machine.2), Timer::default()))
@@ -122,7 +122,8 @@ impl SimulatedCloud {
     /// The names of the machines that are booting.
     pub fn booting(&self) -> OrderedSet<&str> {
         let groups = self.groups.iter().zip(&self.states);
-        let machines = groups.flat_map(|(group, state)| group.machines.iter().zip(&state.stages));
+        let machines =
+            groups.flat_map(|(group, state)| group.machines.iter().zip(&state.instances));
         let booting = machines.filter(|(_, (stage, _))| matches!(stage, InstanceState::Booting(_)));
         booting.map(|((name, ..), _)| name.as_str()).collect()
     }
@@ -131,7 +132,7 @@ impl SimulatedCloud {
     fn instance_state_of(&self, slot: Slot) -> Option<InstanceState> {
         let groups = self.groups.iter().zip(&self.states);
         let mut machines =
-            groups.flat_map(|(group, state)| group.machines.iter().zip(&state.stages));
+            groups.flat_map(|(group, state)| group.machines.iter().zip(&state.instances));
         let found = machines.find(|((_, slots, _), _)| slots.contains(&slot));
         found.map(|(_, (stage, _))| *stage)
     }
@@ -173,7 +174,7 @@ impl SimulatedCloud {
             }
             CloudIn::Timer(CloudTimer::Booted { group, machine, ticket }) => {
                 let (group, machine) = (group as usize, machine as usize);
-                if self.states[group].stages[machine].1.rings(ticket) {
+                if self.states[group].instances[machine].1.rings(ticket) {
                     self.on_booted(cx, group, machine);
                 }
             }
@@ -216,7 +217,7 @@ impl SimulatedCloud {
 
     fn describe_group(&self, group: usize) -> NodeGroupInfo {
         let state = &self.states[group];
-        let machines = self.groups[group].machines.iter().zip(&state.stages);
+        let machines = self.groups[group].machines.iter().zip(&state.instances);
         let machines: Vec<CloudInstanceInfo> = machines
             .filter_map(|((name, ..), (stage, _))| match stage {
                 InstanceState::Free => None,
@@ -234,7 +235,7 @@ impl SimulatedCloud {
         let groups = Arc::clone(&self.groups);
         let group = &groups[number];
         let state = &mut self.states[number];
-        let is_free = |index: &usize| state.stages[*index].0 == InstanceState::Free;
+        let is_free = |index: &usize| state.instances[*index].0 == InstanceState::Free;
         let free: Vec<usize> = (0..group.machines.len()).filter(is_free).collect();
         let taken = group.machines.len() - free.len();
         let has_capacity = group.available.is_none_or(|max| taken < max as usize);
@@ -244,15 +245,15 @@ impl SimulatedCloud {
         };
         let index =
             free.iter().find(has_no_node).or(free.first()).filter(|_| has_capacity).copied();
-        let to_note = |what, machine: Str| {
+        let to_note = |kind, machine: Str| {
             let (group, pod) = (group.name.clone(), Some(pod.clone()));
-            Note::Machine(Box::new(MachineNote { what, group, machine, pod }))
+            Note::Machine(Box::new(MachineNote { what: kind, group, machine, pod }))
         };
         let Some(index) = index else {
             state.failed += 1;
             return cx.note(|| to_note(MachineEventKind::Exhausted, Str::new()));
         };
-        let (stage, timer) = &mut state.stages[index];
+        let (stage, timer) = &mut state.instances[index];
         *stage = InstanceState::Booting(cx.now());
         let [group_index, machine] =
             [number, index].map(|index| u32::try_from(index).unwrap_or(u32::MAX));
@@ -268,7 +269,7 @@ impl SimulatedCloud {
     }
 
     fn on_booted(&mut self, cx: &mut Cx<'_>, group: usize, machine: usize) {
-        let stage = &mut self.states[group].stages[machine].0;
+        let stage = &mut self.states[group].instances[machine].0;
         let InstanceState::Booting(since) = *stage else { return };
         *stage = InstanceState::Running(since, cx.now());
         let group = &self.groups[group];
@@ -283,7 +284,7 @@ impl SimulatedCloud {
             state.failed = 0;
             return;
         };
-        let (stage, timer) = &mut state.stages[index];
+        let (stage, timer) = &mut state.instances[index];
         if *stage == InstanceState::Free {
             return;
         }
@@ -303,10 +304,11 @@ impl SimulatedCloud {
         }
     }
 
-    /// Deletes nodes that are not ready and have no machine any more.
+    /// Deletes unready Nodes whose machine no longer exists.
     fn delete_orphaned_nodes(&mut self, cx: &mut Cx<'_>) {
         let groups = self.groups.iter().zip(&self.states);
-        let machines = groups.flat_map(|(group, state)| group.machines.iter().zip(&state.stages));
+        let machines =
+            groups.flat_map(|(group, state)| group.machines.iter().zip(&state.instances));
         let free = machines.filter(|(_, (stage, _))| *stage == InstanceState::Free);
         let orphans =
             free.filter_map(|((name, ..), _)| self.nodes.get(&ObjectKey::new("", name.clone())));
@@ -322,7 +324,6 @@ impl SimulatedCloud {
         }
     }
 
-    /// Deletes a node whose machine is gone.
     fn delete_node(&mut self, cx: &mut Cx<'_>, node: &Node) {
         let name = &node.metadata.name;
         let text = format!("Deleting node {name} because it does not exist in the cloud provider");
@@ -339,7 +340,7 @@ impl SimulatedCloud {
     }
 }
 
-fn machine_note(what: MachineEventKind, group: &NodeGroup, machine: &Str) -> Note {
+fn machine_note(kind: MachineEventKind, group: &NodeGroup, machine: &Str) -> Note {
     let (group, machine) = (group.name.clone(), machine.clone());
-    Note::Machine(Box::new(MachineNote { what, group, machine, pod: None }))
+    Note::Machine(Box::new(MachineNote { what: kind, group, machine, pod: None }))
 }

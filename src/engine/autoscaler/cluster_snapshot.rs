@@ -1,4 +1,5 @@
-//! The autoscaler's cluster snapshot: the scheduler's data structure, kept by its own informers.
+//! The autoscaler's cluster snapshot. It uses the scheduler's data structure and is updated by the
+//! autoscaler's informers.
 //!
 //! Simplified: DRA devices are not included, so pods that claim them never trigger a scale-up.
 

@@ -109,7 +109,7 @@ impl Autoscaler {
     ///
     /// Source: utils/backoff/exponential_backoff.go.
     fn back_off(&mut self, group: usize, now: SimTime) {
-        let backoff = &mut self.back_offs[group];
+        let backoff = &mut self.backoffs[group];
         let (initial, max) = (
             self.config.initial_node_group_backoff_duration,
             self.config.max_node_group_backoff_duration,
@@ -124,7 +124,7 @@ impl Autoscaler {
     }
 
     pub(super) fn is_backed_off(&self, group: usize, now: SimTime) -> bool {
-        self.back_offs[group].until.is_some_and(|until| now < until)
+        self.backoffs[group].until.is_some_and(|until| now < until)
     }
 
     fn node_for(&self, machine: &CloudInstanceInfo) -> Option<&Arc<Node>> {

@@ -19,13 +19,13 @@ pub struct Config {
     pub initial_node_group_backoff_duration: Span,
     /// The maximum backoff. Default: 30 min.
     pub max_node_group_backoff_duration: Span,
-    /// Whether nodes are removed at all. Default: yes.
+    /// Whether scale-down is enabled. Default: yes.
     pub scale_down_enabled: bool,
     /// How long scale-down is paused after a scale-up. Default: 10 min.
     pub scale_down_delay_after_add: Span,
     /// How long scale-down is paused after a failed scale-down. Default: 3 min.
     pub scale_down_delay_after_failure: Span,
-    /// How long a node must have been unneeded. Default: 10 min.
+    /// How long a node must be unneeded before it is removed. Default: 10 min.
     pub scale_down_unneeded_time: Span,
     /// How long an unready node must have been unneeded. Default: 20 min.
     pub scale_down_unready_time: Span,
@@ -64,7 +64,7 @@ impl Default for Config {
 
 macro_rules! settings {
     ($($field:ident = $name:literal $(from $least:literal)?;)*) => {
-        /// The flags by name.
+        /// The settings that a scenario can change, named after the real flags.
         pub const SETTINGS: &[Setting<Config>] =
             &[$(setting!(Config, $field, $name, FLAGS_SOURCE $(, $least)?),)*];
     };

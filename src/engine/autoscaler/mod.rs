@@ -4,14 +4,14 @@
 //! seconds it fetches the node groups from the cloud and runs the scheduler's filters to see whether a new
 //! machine would help.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `cloud_provider` | the cloud provider |
-//! | `cluster_snapshot` | its snapshot of the cluster |
+//! | `cluster_snapshot` | the autoscaler's snapshot of the cluster |
 //! | `clusterstate` | upcoming machines, failed scale-ups, cluster health |
-//! | `scheduling_simulation` `similar_pods_cache` | simulated scheduling · cached results for equivalent pods |
-//! | `scale_up` | choice of the node group and its increase |
-//! | `scale_down` `drainability` | unneeded nodes · pods that block a removal |
+//! | `scheduling_simulation` `similar_pods_cache` | simulated scheduling, and cached results for equivalent pods |
+//! | `scale_up` | choosing the node group and the number of nodes to add |
+//! | `scale_down` `drainability` | unneeded nodes, and pods that block a removal |
 //! | `scale_down_actuation` | draining and deleting a node |
 //! | `config` | the flags |
 //!
@@ -71,7 +71,6 @@ const STATUS_CONFIG_MAP: Str = arcstr::literal!("cluster-autoscaler-status");
 /// The autoscaler's configuration of a node group.
 #[derive(Clone, Debug)]
 pub struct NodeGroupLimits {
-    /// The name of the group.
     pub name: Str,
     /// The minimum number of nodes.
     pub min: u32,
@@ -89,7 +88,6 @@ enum AutoscalerCallTag {
     Other,
 }
 
-/// The cluster autoscaler.
 #[derive(Clone, Debug)]
 pub struct Autoscaler {
     config: Arc<Config>,
@@ -101,7 +99,7 @@ pub struct Autoscaler {
     recorder: EventRecorder,
     snapshot: ClusterSnapshot,
     scan: Timer,
-    back_offs: Vec<NodeGroupBackoff>,
+    backoffs: Vec<NodeGroupBackoff>,
     /// The deadline of each group's pending scale-up, if any.
     scale_up_deadlines: Vec<Option<SimTime>>,
     /// When each machine was first seen without a Node.
@@ -132,7 +130,7 @@ impl Autoscaler {
             recorder: EventRecorder::new(EventsConfig::new("cluster-autoscaler", Str::new())),
             snapshot: ClusterSnapshot::new(),
             scan: Timer::default(),
-            back_offs: vec![NodeGroupBackoff::default(); groups.len()],
+            backoffs: vec![NodeGroupBackoff::default(); groups.len()],
             scale_up_deadlines: vec![None; groups.len()],
             unregistered: OrderedMap::new(),
             last_scale_up: None,
@@ -161,7 +159,7 @@ impl Autoscaler {
         self.recorder.crash();
         self.snapshot = ClusterSnapshot::new();
         self.scan.stop();
-        self.back_offs = vec![NodeGroupBackoff::default(); self.groups.len()];
+        self.backoffs = vec![NodeGroupBackoff::default(); self.groups.len()];
         self.scale_up_deadlines = vec![None; self.groups.len()];
         self.unregistered.clear();
         (self.last_scale_up, self.last_failure) = (None, None);

@@ -29,13 +29,13 @@ const POLL_INTERVAL: Span = Span::secs(5);
 const EVICTION_HEADROOM: Span = Span::secs(30);
 /// The maximum grace period, in seconds.
 /// Source: config/flags/flags.go `max-graceful-termination-sec`.
-const GRACE_MAX: i64 = 600;
+const MAX_GRACE_PERIOD: i64 = 600;
 
 #[derive(Clone, Debug)]
 pub(super) struct NodeDeletion {
     pub(super) group: usize,
     node: Arc<Node>,
-    /// Whether pods have to be moved first.
+    /// Whether the node must be drained first.
     pub(super) drains: bool,
     /// The pods being evicted. `None` until the delay after tainting has passed.
     evictions: Option<Vec<PendingEviction>>,
@@ -97,10 +97,10 @@ impl Autoscaler {
         self.record_event(cx, &reference, EventDetails::normal("ScaleDown", text));
         removal.next_check = now + self.config.node_delete_delay_after_taint;
         self.removals.push(removal);
-        self.arm_removal(cx);
+        self.arm_removal_timer(cx);
     }
 
-    fn arm_removal(&mut self, cx: &mut Cx<'_>) {
+    fn arm_removal_timer(&mut self, cx: &mut Cx<'_>) {
         let due = self.removals.iter().map(|removal| removal.next_check).min();
         self.removal_timer.set_if(cx, due, |ticket| AutoscalerIn::Removal(ticket).into());
     }
@@ -116,7 +116,7 @@ impl Autoscaler {
                 self.removals.push(removal);
             }
         }
-        self.arm_removal(cx);
+        self.arm_removal_timer(cx);
     }
 
     /// Runs one step of a removal. Returns whether it has finished.
@@ -176,7 +176,7 @@ impl Autoscaler {
                 &reference,
                 EventDetails::normal("ScaleDown", "deleting pod for node scale down"),
             );
-            let grace = pod.spec.termination_grace_period_seconds.min(GRACE_MAX);
+            let grace = pod.spec.termination_grace_period_seconds.min(MAX_GRACE_PERIOD);
             longest = longest.max(Span::secs(u64::try_from(grace).unwrap_or(0)));
             let (key, uid) = (pod.metadata.key(), pod.metadata.uid);
             evictions.push(PendingEviction { key, uid, grace, retry_at: Some(now) });

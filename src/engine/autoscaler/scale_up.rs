@@ -24,7 +24,7 @@ use super::scheduling_simulation::{
 };
 use super::similar_pods_cache::SimilarPods;
 
-/// Breaks ties between groups that waste equally little.
+/// The random stream that breaks ties between groups with equal waste.
 const TIE_BREAK: Purpose = Purpose::named("autoscaler-tie");
 
 /// If all pending pods are younger than this, wait for the next scan, because more are likely to follow.
@@ -44,7 +44,6 @@ struct ExpansionOption {
 /// The reasons why each pod did not fit the node groups.
 type NoScaleUpReasons = OrderedMap<Uid, Vec<String>>;
 
-/// Whether the scheduler has found no node for the pod.
 fn is_unschedulable(pod: &Pod) -> bool {
     let scheduled = pod.status.conditions.get(&well_known_constants::POD_SCHEDULED);
     let is_rejected = |condition: &Condition| {
@@ -122,7 +121,7 @@ impl Autoscaler {
         true
     }
 
-    /// Why a group can't grow at all.
+    /// The reason why a group cannot be scaled up, if any.
     /// Source: core/scaleup/orchestrator/skippedreasons.go.
     fn skip_reason(
         &self,

@@ -75,9 +75,9 @@ pub(super) fn subtract_daemon_requests<'d>(
     let Some(info) = snapshot.find(&template.metadata.name) else { return Arc::clone(template) };
     let requests = [
         (well_known_constants::CPU, Quantity::from_milli(info.requested.milli_cpu)),
-        (well_known_constants::MEMORY, amount(info.requested.memory)),
-        (well_known_constants::EPHEMERAL_STORAGE, amount(info.requested.ephemeral_storage)),
-        (well_known_constants::PODS, amount(info.pod_count())),
+        (well_known_constants::MEMORY, to_quantity(info.requested.memory)),
+        (well_known_constants::EPHEMERAL_STORAGE, to_quantity(info.requested.ephemeral_storage)),
+        (well_known_constants::PODS, to_quantity(info.pod_count())),
     ];
     for (name, requested) in requests {
         if let Some(allocatable) = remaining.status.allocatable.get_mut(&name) {
@@ -87,7 +87,7 @@ pub(super) fn subtract_daemon_requests<'d>(
     Arc::new(remaining)
 }
 
-fn amount(units: i64) -> Quantity {
+fn to_quantity(units: i64) -> Quantity {
     Quantity::from_units(units, crate::api::quantity::Format::DecimalSI)
 }
 

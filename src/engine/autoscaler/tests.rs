@@ -120,7 +120,7 @@ fn reprovisioning_a_machine_deletes_its_old_node() {
     let mut sim = ClientHarness::run(1, vec![cloud], |reply| CloudIn::Api(reply).into());
     write(&mut sim, |store| drop(store.put(Node::clone(&node("yedek1")).into())));
     sim.run_for(Span::secs(1));
-    let slot = sim.world().component(0);
+    let slot = sim.world().component_slot(0);
     sim.inject(slot, CloudIn::Increase { group: 0, by: 1, pod: Arc::default() });
     sim.run_for(Span::secs(1));
     assert!(sim.world().store.get(Kind::Node, &ObjectKey::new("", "yedek1")).is_none());

@@ -39,20 +39,19 @@ pub enum Incoming<T> {
     },
     /// An update to pass to [`Informer::apply`].
     Feed(InformerId, InformerUpdate),
-    /// For the component's [`super::LeaderElector`].
+    /// An input for the component's [`super::LeaderElector`].
     Leader(LeaderInput),
-    /// For the component's [`super::EventRecorder`].
+    /// An input for the component's [`super::EventRecorder`].
     Events(EventsInput),
 }
 
 /// The part of a component that made a call.
 #[derive(Clone, Debug)]
 pub(super) enum CallOrigin<T> {
-    /// The component.
+    /// The component itself, with its call tag.
     Caller(T),
-    /// A reflector.
+    /// The reflector of this informer.
     List(InformerId),
-    /// The leader elector.
     Leader,
     /// The event recorder, with its write ID.
     Event(u64),
@@ -66,7 +65,6 @@ struct SentCall<T> {
     retries: u8,
 }
 
-/// A call that could not be sent yet.
 #[derive(Clone, Debug)]
 struct QueuedCall<T> {
     origin: CallOrigin<T>,
@@ -122,7 +120,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         }
     }
 
-    /// Connects. Call it in the component's `start`, at the boot and at each restart.
+    /// Opens the connection. Call this from the component's `start`, on boot and on every restart.
     pub fn start(&mut self, cx: &mut Cx<'_>) {
         self.connection.dial(cx, &self.config);
     }
@@ -230,7 +228,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
 
     /// Closes the connection and opens a new one, as a kubelet does after failed heartbeats.
     ///
-    /// Calls without an answer fail with `ConnectionLost`.
+    /// In-flight calls fail with `ConnectionLost`.
     pub fn reconnect(&mut self, cx: &mut Cx<'_>) {
         if self.connection.server().is_some() {
             self.on_connection_lost(cx);
@@ -248,7 +246,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.config.login.as_ref()
     }
 
-    /// The API server that serves this client, when there is one.
+    /// The API server that the client is connected to, if any.
     pub const fn server(&self) -> Option<Slot> {
         self.connection.server()
     }
@@ -400,7 +398,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         let deadline = cx.now() + options.timeout.unwrap_or(self.config.timeout);
         self.pending.insert(id, SentCall { origin, deadline, retries: 0 });
         let check_at = self.connection.next_check_at(&self.config);
-        self.arm_health(cx, deadline.min(check_at));
+        self.arm_health_timer(cx, deadline.min(check_at));
     }
 
     /// Routes a result to the origin of the call.
@@ -424,7 +422,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         !self.pending.is_empty() || self.reflectors.iter().any(Reflector::is_watching)
     }
 
-    fn arm_health(&mut self, cx: &mut Cx<'_>, at: SimTime) {
+    fn arm_health_timer(&mut self, cx: &mut Cx<'_>, at: SimTime) {
         let wrap = self.wrap;
         self.health_timer.set(cx, at, |ticket| wrap(ClientTimer::Health(ticket)));
     }
@@ -455,7 +453,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         let open = self.connection.server().is_some() && self.expects_traffic();
         let check_at = open.then(|| self.connection.next_check_at(&self.config));
         if let Some(at) = deadline.into_iter().chain(check_at).min() {
-            self.arm_health(cx, at);
+            self.arm_health_timer(cx, at);
         }
     }
 }

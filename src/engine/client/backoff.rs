@@ -14,7 +14,7 @@ pub struct BackOffEntry {
     last_update: SimTime,
 }
 
-/// Delays per key, doubled by each failure.
+/// A per-key backoff whose delay doubles on each failure.
 ///
 /// Source: kubernetes/client-go:util/flowcontrol/backoff.go.
 #[derive(Clone, Debug)]
@@ -40,12 +40,12 @@ impl BackOffEntry {
         self.last_update = now;
     }
 
-    /// Whether twice `max` passed from the last failure to `event`.
+    /// Whether more than twice `max` elapsed between the last failure and `event`.
     pub fn is_expired(&self, max: Span, event: SimTime) -> bool {
         event.since(self.last_update) > max * 2
     }
 
-    /// Whether the delay, counted from `event`, is not over at `now`.
+    /// Whether the backoff that started at `event` is still active at `now`.
     pub fn holds(&self, max: Span, event: SimTime, now: SimTime) -> bool {
         !self.delay.is_zero() && !self.is_expired(max, event) && now.since(event) < self.delay
     }
@@ -69,12 +69,12 @@ impl<K: Ord> BackOff<K> {
         entry.delay
     }
 
-    /// Whether `key` must wait: its delay, counted from `event`, is not over.
+    /// Whether `key` is still in backoff, measured from `event`.
     pub fn is_in_back_off_since(&self, key: &K, event: SimTime, now: SimTime) -> bool {
         self.entries.get(key).is_some_and(|entry| entry.holds(self.max, event, now))
     }
 
-    /// Whether `key` must wait: at `event` its delay, counted from its last failure, is not over.
+    /// Whether `key` is still in backoff at `event`, measured from its last failure.
     pub fn is_in_back_off_since_update(&self, key: &K, event: SimTime) -> bool {
         self.entries.get(key).is_some_and(|entry| {
             !entry.is_expired(self.max, event) && event.since(entry.last_update) < entry.delay
@@ -97,7 +97,6 @@ impl<K: Ord> BackOff<K> {
         self.entries.contains_key(key)
     }
 
-    /// Removes all entries.
     pub fn clear(&mut self) {
         self.entries.clear();
     }
@@ -120,7 +119,7 @@ pub struct ExponentialBackoffConfig {
     pub reset: Option<Span>,
 }
 
-/// A series of growing delays.
+/// Generates exponentially increasing delays.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ExponentialBackoff {
     config: ExponentialBackoffConfig,

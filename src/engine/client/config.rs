@@ -23,10 +23,10 @@ pub struct ClientConfig {
     /// The rate limiter's burst size. Default: 10. Source: kubernetes/client-go:rest/config.go
     /// `DefaultBurst`.
     pub burst: u32,
-    /// How long a call may take. Default: 60 s.
+    /// The request timeout. Default: 60 s.
     ///
-    /// Simplified: client-go has no limit of its own here; the API server's `request-timeout`
-    /// (60 s) ends a call, and a call whose answer was lost would be ended by TCP.
+    /// Simplified: client-go has no default timeout. It relies on the API server's `request-timeout` (60 s),
+    /// and on TCP if the response is lost.
     pub timeout: Span,
     /// The idle time after which the client sends a ping. Default: 30 s.
     /// Source: kubernetes/apimachinery:pkg/util/net/http.go `HTTP2_READ_IDLE_TIMEOUT_SECONDS`.
@@ -34,8 +34,8 @@ pub struct ClientConfig {
     /// The time to wait for a ping response before closing the connection. Default: 15 s.
     /// Source: kubernetes/apimachinery:pkg/util/net/http.go `HTTP2_PING_TIMEOUT_SECONDS`.
     pub ping_timeout: Span,
-    /// How long opening a connection may take. Default: 5 s (`timeout connect` of the balancer
-    /// in the kubeadm guide). Source: kubernetes/kubeadm:docs/ha-considerations.md.
+    /// The connection timeout. Default: 5 s (the load balancer's `timeout connect` in the kubeadm guide).
+    /// Source: kubernetes/kubeadm:docs/ha-considerations.md.
     pub dial_timeout: Span,
     /// The backoff between connection attempts. Default: 200 ms doubling to 7 s, with jitter.
     ///

@@ -30,7 +30,7 @@ enum DialState {
 pub(super) enum ConnectionEvent {
     None,
     Opened,
-    /// The attempt failed; another follows.
+    /// The connection attempt failed and will be retried.
     Failed,
     /// An open connection broke.
     Lost,
@@ -73,7 +73,7 @@ impl ServerConnection {
         if let DialState::Open(server) = self.state { Some(server) } else { None }
     }
 
-    /// Asks the balancer for a server.
+    /// Requests an API server from the load balancer.
     pub(super) fn dial(&mut self, cx: &mut Cx<'_>, config: &ClientConfig) {
         self.state = DialState::Resolving;
         cx.stream(self.balancer, BalancerIn::Connect);
@@ -87,7 +87,7 @@ impl ServerConnection {
         self.attempt.set(cx, at, |ticket| wrap(ClientTimer::Connect(ticket)));
     }
 
-    /// Sends on the open connection; false when there is none.
+    /// Sends a message. Returns false if the connection is not open.
     pub(super) fn send(&mut self, cx: &mut Cx<'_>, msg: ApiServerIn) -> bool {
         let DialState::Open(server) = self.state else { return false };
         self.counts.sent += 1;

@@ -1,4 +1,4 @@
-//! One timer for many deadlines: it fires at the earliest.
+//! A timer that fires at the earliest of many deadlines.
 
 use crate::kernel::{SimTime, Timer, TimerToken};
 use crate::wire::{Cx, Msg};

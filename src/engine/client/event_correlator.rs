@@ -15,7 +15,7 @@ use super::recent_texts::RecentTexts;
 const COMBINED_PREFIX: &str = "(combined from similar events): ";
 
 /// The number of distinct messages with one reason at which aggregation starts.
-pub(super) const SIMILAR_MAX: usize = 10;
+pub(super) const AGGREGATE_THRESHOLD: usize = 10;
 
 /// The settings for Event aggregation and rate limiting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +47,7 @@ impl Default for CorrelateConfig {
 struct AggregateRecord {
     last: SimTime,
     first_message: Option<u32>,
-    /// The other messages; most reasons never have any.
+    /// Additional message hashes. Usually empty.
     more_messages: Few<u32>,
 }
 
@@ -58,9 +58,8 @@ struct SeenEvent {
     name: Str,
 }
 
-/// The result of correlating an Event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Correlated {
+pub(super) struct CorrelationResult {
     /// The message, prefixed if it was aggregated.
     pub(super) message: Str,
     /// The number of occurrences, including this one.
@@ -102,7 +101,7 @@ impl Correlator {
         involved: &ObjectReference,
         event: &EventDetails,
         now: SimTime,
-    ) -> Option<Correlated> {
+    ) -> Option<CorrelationResult> {
         let mut digest = object_digest(involved);
         let object = finish_hash(digest);
         digest.fold(u64::from(event.kind == EventType::Warning));
@@ -127,7 +126,7 @@ impl Correlator {
         let bucket = self.rate_limits.entry(object);
         let (refill, burst) = (self.config.refill, self.config.burst);
         let bucket = bucket.get_or_insert_with(|| TokenBucket::every(refill, burst));
-        bucket.try_take(now).then_some(Correlated { message, count, first, name, key })
+        bucket.try_take(now).then_some(CorrelationResult { message, count, first, name, key })
     }
 
     /// Stores the name of a newly created Event object.
@@ -153,7 +152,7 @@ impl Correlator {
         if first == message || similar.more_messages.contains(&message) {
             return false;
         }
-        if similar.more_messages.len() + 2 < SIMILAR_MAX {
+        if similar.more_messages.len() + 2 < AGGREGATE_THRESHOLD {
             similar.more_messages.push(message);
             return false;
         }
@@ -181,7 +180,7 @@ fn object_digest(involved: &ObjectReference) -> Digest {
 mod tests {
     use super::*;
 
-    fn web() -> ObjectReference {
+    fn web_reference() -> ObjectReference {
         ObjectReference { name: "web".into(), ..ObjectReference::default() }
     }
 
@@ -193,10 +192,10 @@ mod tests {
     fn equal_events_are_counted_under_one_name() {
         let mut correlator = unlimited_correlator();
         let event = EventDetails::warning("BackOff", "again");
-        let first = correlator.correlate(&web(), &event, SimTime::from_secs(1)).unwrap();
+        let first = correlator.correlate(&web_reference(), &event, SimTime::from_secs(1)).unwrap();
         assert_eq!((first.count, first.name.clone()), (1, None));
         correlator.set_event_name(first.key, "web.1".into());
-        let second = correlator.correlate(&web(), &event, SimTime::from_secs(9)).unwrap();
+        let second = correlator.correlate(&web_reference(), &event, SimTime::from_secs(9)).unwrap();
         assert_eq!((second.count, second.name), (2, Some("web.1".into())));
         assert_eq!(second.first, SimTime::from_secs(1));
     }
@@ -206,7 +205,7 @@ mod tests {
         let mut correlator = unlimited_correlator();
         let mut record = |n: u32, at| {
             let event = EventDetails::normal("Pulled", format!("image {n}"));
-            correlator.correlate(&web(), &event, SimTime::from_secs(at)).unwrap()
+            correlator.correlate(&web_reference(), &event, SimTime::from_secs(at)).unwrap()
         };
         for n in 0..9 {
             assert_eq!(record(n, 1).message, format!("image {n}"));
@@ -222,7 +221,7 @@ mod tests {
         let mut correlator = Correlator::new(CorrelateConfig::default());
         let event = EventDetails::warning("Unhealthy", "probe failed");
         let mut record =
-            |at| correlator.correlate(&web(), &event, SimTime::from_secs(at)).is_some();
+            |at| correlator.correlate(&web_reference(), &event, SimTime::from_secs(at)).is_some();
         assert_eq!((0..100).filter(|_| record(1)).count(), 25);
         assert!(!record(300));
         assert!(record(301));

@@ -19,7 +19,7 @@ use crate::wire::{Cx, Note};
 use super::apiclient::{ApiClient, CallOrigin};
 use super::config::Signer;
 use super::deadline_timer::DeadlineTimer;
-use super::event_correlator::{CorrelateConfig, Correlated, Correlator};
+use super::event_correlator::{CorrelateConfig, CorrelationResult, Correlator};
 use super::in_flight_table::InFlightTable;
 use super::ratelimit::TokenBucket;
 
@@ -131,7 +131,7 @@ struct EventWrite {
     recreate: bool,
 }
 
-/// Records what happened to objects, as Kubernetes Events.
+/// Records Kubernetes Events about objects.
 #[derive(Clone, Debug)]
 pub struct EventRecorder {
     config: EventsConfig,
@@ -149,7 +149,6 @@ pub struct EventRecorder {
 }
 
 impl EventRecorder {
-    /// Creates a recorder.
     pub fn new(config: EventsConfig) -> Self {
         EventRecorder {
             correlator: Shared::new(Correlator::new(config.correlate)),
@@ -220,12 +219,12 @@ impl EventRecorder {
         self.send_queued(cx, client);
     }
 
-    /// How many events were dropped because the queue was full.
+    /// The number of Events dropped because the queue was full.
     pub const fn dropped(&self) -> u64 {
         self.dropped
     }
 
-    /// How many events are not written yet.
+    /// The number of Events not yet written.
     pub fn pending(&self) -> usize {
         self.queue.len() + self.in_flight.len() + self.retries.len()
     }
@@ -245,9 +244,9 @@ impl EventRecorder {
         cx: &mut Cx<'_>,
         involved: &ObjectReference,
         details: EventDetails,
-        correlated: Correlated,
+        correlated: CorrelationResult,
     ) -> Event {
-        let Correlated { message, count, first, name, key } = correlated;
+        let CorrelationResult { message, count, first, name, key } = correlated;
         let name = name.unwrap_or_else(|| {
             let name = self.generate_name(cx, involved);
             self.correlator.set_event_name(key, name.clone());
@@ -379,7 +378,7 @@ fn repeat_patch(event: &Event) -> serde_json::Value {
     })
 }
 
-/// Event times are whole seconds in the API.
+/// Event timestamps have one-second precision in the API.
 fn whole_seconds(at: SimTime) -> Time {
     Time(SimTime::from_secs(at.as_secs()))
 }

@@ -19,10 +19,10 @@ pub enum InformerUpdate {
     Replace {
         /// All objects in scope.
         items: Arc<[Object]>,
-        /// The version of the list.
+        /// The list's resource version.
         version: u64,
     },
-    /// One change from the watch.
+    /// A single watch event.
     Change(WatchChange),
     /// The resync period elapsed, so every object is delivered again.
     Resync,
@@ -62,7 +62,7 @@ pub struct Informer<R> {
 }
 
 impl<R: Resource> Informer<R> {
-    /// An informer of all objects of its kind.
+    /// Creates an informer for all objects of kind `R`.
     pub fn new(id: InformerId) -> Self {
         let scope = Scope::default();
         Informer { id, scope, resync: None, lister: Lister::default(), synced: false }
@@ -89,7 +89,6 @@ impl<R: Resource> Informer<R> {
         self
     }
 
-    /// The ID of this informer.
     pub const fn id(&self) -> InformerId {
         self.id
     }
@@ -103,7 +102,7 @@ impl<R: Resource> Informer<R> {
         self.resync
     }
 
-    /// Whether the first list has arrived.
+    /// Whether the initial list has been received.
     pub const fn has_synced(&self) -> bool {
         self.synced
     }
@@ -164,7 +163,7 @@ impl<R: Resource> Informer<R> {
         self.synced = true;
         let mut deltas = Vec::new();
         let mut before = self.lister.take().peekable();
-        // Both are sorted by key, so one walk over the two finds all differences.
+        // Both are sorted by key, so a single pass finds all differences.
         for new in items.iter().filter_map(R::of) {
             let key = new.key();
             while let Some(old) = before.next_if(|old| old.key() < key) {

@@ -1,5 +1,5 @@
-//! Two indexes that answer label queries without a scan: [`LabelIndex`] finds what a selector
-//! selects, and [`SelectorIndex`] finds the selectors that select a label set.
+//! Indexes for label queries. [`LabelIndex`] finds the label sets that match a selector, and
+//! [`SelectorIndex`] finds the selectors that match a label set.
 //!
 //! Both return results in key order, so the lookup strategy never affects the result. Clones are
 //! copy-on-write.
@@ -37,7 +37,7 @@ enum LabelTerm {
     Pair(Str, Str, Str),
 }
 
-fn terms_of(namespace: &Str, labels: &Labels) -> impl Iterator<Item = LabelTerm> {
+fn index_terms(namespace: &Str, labels: &Labels) -> impl Iterator<Item = LabelTerm> {
     let label_terms = |(key, value): (&Str, &Str)| {
         let pair = LabelTerm::Pair(namespace.clone(), key.clone(), value.clone());
         [LabelTerm::Key(namespace.clone(), key.clone()), pair]
@@ -103,7 +103,7 @@ impl<K: Ord + Clone, V: Clone> Buckets<K, V> {
     }
 }
 
-/// The pairs and the expressions of a selector.
+/// A selector's `matchLabels` and `matchExpressions`.
 pub(crate) type Requirements<'s> = (&'s Labels, &'s [LabelRequirement]);
 
 pub(crate) fn requirements(selector: &LabelSelector) -> Requirements<'_> {
@@ -123,14 +123,14 @@ impl<K> Default for LabelIndex<K> {
 impl<K: Ord + Clone> LabelIndex<K> {
     /// Adds a key that is not in the namespace yet.
     pub(crate) fn insert(&mut self, namespace: &Str, key: &K, labels: &Labels) {
-        for term in terms_of(namespace, labels) {
+        for term in index_terms(namespace, labels) {
             self.0.insert(&term, key.clone(), labels.clone());
         }
     }
 
-    /// Removes a key; `labels` are those that it was added with.
+    /// Removes a key. `labels` must be the labels it was inserted with.
     pub(crate) fn remove(&mut self, namespace: &Str, key: &K, labels: &Labels) {
-        terms_of(namespace, labels).for_each(|term| self.0.remove(&term, key));
+        index_terms(namespace, labels).for_each(|term| self.0.remove(&term, key));
     }
 
     /// The keys of a namespace whose labels meet all requirements, sorted.
@@ -145,7 +145,7 @@ impl<K: Ord + Clone> LabelIndex<K> {
         self.0.find(self.0.narrowest_terms(namespace, selector).into_iter(), matches)
     }
 
-    /// How many label sets [`Self::matching_keys`] has to test.
+    /// The number of label sets that [`Self::matching_keys`] must test.
     pub(crate) fn candidate_count(&self, namespace: &Str, selector: Requirements<'_>) -> usize {
         self.0.count(&self.0.narrowest_terms(namespace, selector))
     }
@@ -190,14 +190,13 @@ impl<K: Ord + Clone + std::hash::Hash> SelectorIndex<K> {
         true
     }
 
-    /// The selector of a key.
     pub(crate) fn get(&self, namespace: &Str, key: &K) -> Option<&LabelSelector> {
         self.entries.get(&(namespace.clone(), key.clone())).map(|(selector, _)| selector)
     }
 
-    /// The keys of a namespace whose selectors select `labels`, sorted.
+    /// The sorted keys in a namespace whose selectors match `labels`.
     pub(crate) fn matching_selectors(&self, namespace: &Str, labels: &Labels) -> Vec<&K> {
-        self.buckets.find(terms_of(namespace, labels), |selector| selector.matches(labels))
+        self.buckets.find(index_terms(namespace, labels), |selector| selector.matches(labels))
     }
 }
 
@@ -282,7 +281,7 @@ mod tests {
             selectors.set(&namespace, app, Some(&LabelSelector::of(app_labels(app))));
         }
         assert_eq!(sets.candidate_count(&namespace, (&app_labels(7), &[])), 1);
-        let terms: Vec<LabelTerm> = terms_of(&namespace, &app_labels(7)).collect();
+        let terms: Vec<LabelTerm> = index_terms(&namespace, &app_labels(7)).collect();
         assert!(selectors.buckets.count(&terms) <= 2);
     }
 }

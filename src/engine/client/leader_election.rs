@@ -19,7 +19,7 @@ use super::backoff::jitter;
 use super::config::CallOptions;
 use super::deadline_timer::DeadlineTimer;
 
-/// Candidates wait `retry_period` plus a random part of up to 1.2 times it.
+/// The maximum jitter added to `retry_period`: 1.2 times the period.
 ///
 /// Source: kubernetes/client-go:tools/leaderelection/leaderelection.go `JitterFactor`.
 const JITTER_PERMILLE: u32 = 1200;
@@ -38,7 +38,7 @@ pub enum LeaderInput {
 /// Source: kubernetes/component-base:config/v1alpha1/defaults.go.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LeaderConfig {
-    /// The Lease: `kube-system/kube-scheduler`, …
+    /// The key of the Lease, such as `kube-system/kube-scheduler`.
     pub lease: ObjectKey,
     /// The candidate's name. A random suffix is added on each start, as upstream does.
     pub identity: Str,
@@ -105,7 +105,7 @@ pub struct LeaderElector {
     is_leader: bool,
     alarm: DeadlineTimer,
     retry_at: Option<SimTime>,
-    /// When leadership ends unless it is renewed before.
+    /// When leadership expires unless the Lease is renewed.
     deadline: Option<SimTime>,
     /// The Lease as last seen or written.
     observed: Option<Arc<Lease>>,
@@ -155,7 +155,6 @@ impl LeaderElector {
         outcome
     }
 
-    /// Whether this candidate is the leader.
     pub const fn is_leader(&self) -> bool {
         self.is_leader
     }
@@ -205,9 +204,9 @@ impl LeaderElector {
         client: &mut ApiClient<T>,
     ) {
         self.retry_at = None;
-        let held =
+        let owned_lease =
             self.observed.clone().filter(|_| self.is_leader && self.is_lease_valid(cx.now()));
-        match held {
+        match owned_lease {
             Some(lease) => self.write_lease(cx, client, Some(&lease), ElectorPhase::Renewing),
             None => self.get_lease(cx, client),
         }
@@ -246,7 +245,7 @@ impl LeaderElector {
             ) => {
                 return self.on_lease_written(cx, lease);
             }
-            // The optimistic renewal failed; perhaps only its version was old, so read first.
+            // The optimistic renewal may have failed on a stale resource version, so re-read the Lease.
             (ElectorPhase::Renewing, None) => self.get_lease(cx, client),
             (ElectorPhase::Getting | ElectorPhase::Creating | ElectorPhase::Claiming, None) => {
                 self.schedule_retry(cx)
@@ -359,8 +358,8 @@ impl LeaderElector {
         self.alarm.set_if(cx, at, |ticket| wrap(ClientTimer::Leader(ticket)));
     }
 
-    /// Source: kubernetes/client-go:tools/leaderelection/resourcelock/interface.go
-    /// `NewFromKubeconfig`: a client of its own with half the renew deadline as time-out.
+    /// Source: kubernetes/client-go:tools/leaderelection/resourcelock/interface.go `NewFromKubeconfig`, which
+    /// uses a separate client with a timeout of half the renew deadline.
     fn call_options(&self) -> CallOptions {
         let timeout = (self.config.renew_deadline / 2).max(Span::secs(1));
         CallOptions { timeout: Some(timeout), unlimited: true }

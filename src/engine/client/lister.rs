@@ -45,27 +45,25 @@ impl<R: Resource> Lister<R> {
         self.store.get(key).and_then(R::of)
     }
 
-    /// The number of cached objects.
     pub fn len(&self) -> usize {
         self.store.len()
     }
 
-    /// Whether the cache is empty.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// All objects, by namespace and name.
+    /// Iterates over all objects, sorted by namespace and name.
     pub fn iter(&self) -> impl Iterator<Item = &Arc<R>> {
         self.store.list(None).filter_map(R::of)
     }
 
-    /// The objects of one namespace, by name.
+    /// Iterates over the objects in a namespace, sorted by name.
     pub fn in_namespace<'l>(&'l self, namespace: &'l str) -> impl Iterator<Item = &'l Arc<R>> {
         self.store.list(Some(namespace)).filter_map(R::of)
     }
 
-    /// The objects under `key` in one index, by namespace and name.
+    /// Iterates over the objects indexed under `key`, sorted by namespace and name.
     pub fn by<'l>(
         &'l self,
         index: IndexId,
@@ -74,7 +72,7 @@ impl<R: Resource> Lister<R> {
         self.store.by_index(index, key).filter_map(R::of)
     }
 
-    /// How many objects are under `key` in one index.
+    /// The number of objects indexed under `key`.
     pub fn count(&self, index: IndexId, key: &IndexKey) -> usize {
         self.store.indexed_keys(index, key).map_or(0, OrderedSet::len)
     }

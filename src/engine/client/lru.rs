@@ -24,7 +24,7 @@ struct LruEntry<V> {
 }
 
 impl<V: Default> Lru<V> {
-    /// An empty table for at most `max` entries (at least one).
+    /// Creates a cache with a capacity of `max` entries (at least one).
     pub(super) fn new(max: usize) -> Self {
         let max = max.max(1);
         Lru { max, indexes: FixedMap::default(), entries: Vec::new(), newest: NONE, oldest: NONE }

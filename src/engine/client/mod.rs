@@ -1,13 +1,13 @@
 //! The equivalent of client-go: the library through which every component talks to the API server.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `apiclient` | [`ApiClient`]: tagged requests, rate limit, timeouts, lists and watches |
-//! | `connection` | one connection: dialing, keepalives, counts |
+//! | `connection` | dialing, keepalives and message counts |
 //! | `in_flight_table` | in-flight operations by sequence number |
 //! | `reflector` | the list-and-watch loop |
 //! | `informer` `lister` `type_erased_store` | [`Informer`]: an indexed local cache and its deltas |
-//! | `label_index` `volume_index` | indexes by label and by selector · of the volumes that a claim may get |
+//! | `label_index` `volume_index` | indexes of labels, selectors and bindable volumes |
 //! | `workqueue` | [`WorkQueue`]: de-duplicating, delayed, rate-limited |
 //! | `backoff` `ratelimit` `deadline_timer` | exponential backoff, token bucket, deadline timer |
 //! | `leader_election` | [`LeaderElector`]: leader election |

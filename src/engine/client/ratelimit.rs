@@ -48,7 +48,7 @@ impl TokenBucket {
         wait
     }
 
-    /// How long until there is a token.
+    /// The time until a token is available.
     pub fn wait(&self, now: SimTime) -> Span {
         let after = self.full_at.max(now) + self.interval;
         after.since(now) - self.tolerance

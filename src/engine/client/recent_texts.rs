@@ -1,4 +1,4 @@
-//! Interning of the texts that one component repeats, such as the reasons and messages of its Events.
+//! Interns strings that a component repeats, such as Event reasons and messages.
 
 use crate::api::Str;
 use crate::kernel::Digest;

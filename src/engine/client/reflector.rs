@@ -10,13 +10,13 @@ use super::config::ClientConfig;
 use super::deadline_timer::DeadlineTimer;
 use super::informer::{InformerId, InformerUpdate};
 
-/// A watch that ends before this without any event has failed; upstream: "very short watch".
+/// A watch that closes sooner than this with no events counts as a failure (upstream's "very short watch").
 ///
 /// Source: kubernetes/client-go:tools/cache/reflector.go.
 const VERY_SHORT_WATCH: Span = Span::secs(1);
 
 /// The maximum number of retries for a list older than the highest version seen.
-const STALE_LISTS_MAX: u8 = 3;
+const MAX_STALE_LISTS: u8 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ReflectorPhase {
@@ -40,7 +40,7 @@ pub(super) enum WatchAction {
     Ignore,
     /// Apply this change to the store.
     Change(WatchChange),
-    /// Messages are missing: the connection is broken.
+    /// Events were missed, so the connection is broken.
     Gap,
     RestartNow,
     /// Restart after a backoff.
@@ -68,7 +68,7 @@ pub(super) struct Reflector {
     pub(super) resync: Option<Span>,
     pub(super) resync_alarm: DeadlineTimer,
     phase: ReflectorPhase,
-    /// The version of the store; none means that a list is needed.
+    /// The store's resource version, or `None` if a list is needed.
     version: Option<u64>,
     /// A list with a lower version than this is stale.
     highest_version: u64,
@@ -153,7 +153,7 @@ impl Reflector {
         feed: InformerUpdate,
         version: u64,
     ) -> Option<InformerUpdate> {
-        let stale = version < self.highest_version && self.stale_lists < STALE_LISTS_MAX;
+        let stale = version < self.highest_version && self.stale_lists < MAX_STALE_LISTS;
         if stale {
             self.stale_lists += 1;
             return None;

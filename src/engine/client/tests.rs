@@ -10,14 +10,16 @@ use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::scheduler_messages::SchedulerIn;
 use crate::wire::{Cx, Msg};
 
-use super::testing::{BALANCER, ClientHarness, MessageCounts, TestComponent, cut_off, write};
+use super::testing::{
+    BALANCER, ClientHarness, MessageCounts, TestComponent, partition_component, write,
+};
 use super::{ApiClient, ClientConfig, Delta, Incoming, IndexId, IndexKey, Informer, InformerId};
 
 const PODS: InformerId = InformerId(0);
 const NODES: InformerId = InformerId(1);
 const BY_NODE: IndexId = IndexId(0);
 
-/// Keeps a mirror of the pods from deltas alone, and checks each delta against it.
+/// A component that rebuilds the set of pods from deltas alone, and validates each delta.
 #[derive(Clone, Debug)]
 struct Mirror {
     client: ApiClient<u32>,
@@ -25,10 +27,10 @@ struct Mirror {
     nodes: Informer<Node>,
     mirror: OrderedMap<ObjectKey, u64>,
     deltas: usize,
-    answers: Vec<(SimTime, u32, Result<(), StatusReason>)>,
+    responses: Vec<(SimTime, u32, Result<(), StatusReason>)>,
 }
 
-fn node_of(pod: &Pod) -> Option<IndexKey> {
+fn node_index_key(pod: &Pod) -> Option<IndexKey> {
     Some(IndexKey::Name(pod.spec.node_name.clone())).filter(|_| !pod.spec.node_name.is_empty())
 }
 
@@ -37,11 +39,11 @@ impl Mirror {
         let wrap = |timer: ClientTimer| Msg::from(SchedulerIn::Client(timer));
         Mirror {
             client: ApiClient::new(ClientConfig::new("mirror"), BALANCER, wrap),
-            pods: Informer::new(PODS).index(node_of),
+            pods: Informer::new(PODS).index(node_index_key),
             nodes: Informer::new(NODES),
             mirror: OrderedMap::new(),
             deltas: 0,
-            answers: Vec::new(),
+            responses: Vec::new(),
         }
     }
 
@@ -61,7 +63,7 @@ impl Mirror {
             match incoming {
                 Incoming::Answer { tag, result } => {
                     let result: Result<ApiOk, Status> = result;
-                    self.answers.push((now, tag, result.map(drop).map_err(|e| e.reason)));
+                    self.responses.push((now, tag, result.map(drop).map_err(|e| e.reason)));
                 }
                 Incoming::Feed(PODS, feed) => {
                     for delta in self.pods.apply(feed) {
@@ -90,7 +92,7 @@ impl TestComponent for Mirror {
         } else {
             // Any other message triggers an API call.
             let key = ObjectKey::new("default", "web-1");
-            let tag = u32::try_from(self.answers.len()).unwrap();
+            let tag = u32::try_from(self.responses.len()).unwrap();
             self.client.call(cx, tag, ApiCall::Get { kind: Kind::Pod, key });
         }
         self.drain(cx.now());
@@ -138,7 +140,7 @@ fn is_in_sync(sim: &Sim<ClientHarness<Mirror>>) -> bool {
     let expected: OrderedMap<ObjectKey, u64> = sim
         .world()
         .store
-        .all(Kind::Pod)
+        .list(Kind::Pod)
         .map(|pod| (pod.key(), pod.meta().resource_version))
         .collect();
     let listed = component.pods.lister().iter().map(|pod| (pod.key(), pod.meta().resource_version));
@@ -146,7 +148,7 @@ fn is_in_sync(sim: &Sim<ClientHarness<Mirror>>) -> bool {
 }
 
 fn trigger_call(sim: &mut Sim<ClientHarness<Mirror>>) {
-    let slot = sim.world().component(0);
+    let slot = sim.world().component_slot(0);
     sim.inject(slot, BalancerIn::Connect);
 }
 
@@ -175,7 +177,7 @@ fn informer_lists_then_applies_watch_events() {
 fn informer_recovers_from_a_partition_without_lost_or_duplicate_deltas() {
     for seconds in [5, 20, 40, 60, 300] {
         let mut sim = setup(2);
-        cut_off(&mut sim, 0);
+        partition_component(&mut sim, 0);
         put_pod(&mut sim, 8, "n1");
         remove_pod(&mut sim, 2);
         sim.run_for(Span::secs(seconds / 2));
@@ -195,7 +197,7 @@ fn informer_recovers_from_a_partition_without_lost_or_duplicate_deltas() {
 fn unresponsive_connection_is_dropped_after_45_seconds() {
     let mut sim = setup(2);
     let before = mirror(&sim).client.server();
-    cut_off(&mut sim, 0);
+    partition_component(&mut sim, 0);
     sim.run_for(Span::secs(44));
     assert_eq!(mirror(&sim).client.server(), before);
     sim.run_for(Span::secs(2));
@@ -214,7 +216,7 @@ fn client_fails_over_when_its_server_crashes() {
     let second = mirror(&sim).client.server().unwrap();
     assert_ne!(first, second);
     assert!(is_in_sync(&sim), "it learned of the crash by its call, and watches again");
-    assert_eq!(mirror(&sim).answers[0].2, Err(StatusReason::ConnectionLost));
+    assert_eq!(mirror(&sim).responses[0].2, Err(StatusReason::ConnectionLost));
 }
 
 #[test]
@@ -233,7 +235,7 @@ fn ping_detects_a_server_restart() {
 #[test]
 fn expired_watch_relists_and_detects_missed_deletions() {
     let mut sim = setup(1);
-    cut_off(&mut sim, 0);
+    partition_component(&mut sim, 0);
     remove_pod(&mut sim, 0);
     remove_pod(&mut sim, 4);
     put_pod(&mut sim, 5, "n1");
@@ -249,13 +251,13 @@ fn expired_watch_relists_and_detects_missed_deletions() {
 #[test]
 fn unanswered_call_times_out() {
     let mut sim = setup(1);
-    sim.world_mut().servers[0].mute = true;
+    sim.world_mut().servers[0].unresponsive = true;
     trigger_call(&mut sim);
     sim.run_for(Span::secs(59));
-    assert!(mirror(&sim).answers.is_empty());
+    assert!(mirror(&sim).responses.is_empty());
     sim.run_for(Span::secs(2));
-    assert_eq!(mirror(&sim).answers.len(), 1);
-    let (at, _, result) = mirror(&sim).answers[0];
+    assert_eq!(mirror(&sim).responses.len(), 1);
+    let (at, _, result) = mirror(&sim).responses[0];
     assert_eq!(result, Err(StatusReason::ConnectionLost));
     assert_eq!(at, SimTime::from_secs(61));
     assert!(mirror(&sim).client.server().is_some(), "the connection itself is well");
@@ -265,16 +267,16 @@ fn unanswered_call_times_out() {
 fn without_any_server_calls_fail_and_the_client_keeps_trying() {
     let mut sim = setup(2);
     for n in 0..2 {
-        sim.crash(ClientHarness::<Mirror>::server(n));
+        sim.crash(ClientHarness::<Mirror>::server_slot(n));
         sim.world_mut().healthy[n] = false;
     }
     trigger_call(&mut sim);
     sim.run_for(Span::secs(1));
     trigger_call(&mut sim);
     sim.run_for(Span::secs(30));
-    let failed: Vec<_> = mirror(&sim).answers.iter().map(|(_, _, result)| *result).collect();
+    let failed: Vec<_> = mirror(&sim).responses.iter().map(|(_, _, result)| *result).collect();
     assert_eq!(failed, [Err(StatusReason::ConnectionLost); 2]);
-    sim.restart(ClientHarness::<Mirror>::server(1));
+    sim.restart(ClientHarness::<Mirror>::server_slot(1));
     sim.world_mut().healthy[1] = true;
     put_pod(&mut sim, 3, "n9");
     sim.run_for(Span::secs(12));
@@ -290,7 +292,7 @@ fn calls_are_limited_to_the_burst_and_qps() {
     let begin = sim.now();
     sim.run_for(Span::secs(10));
     let times: Vec<u64> =
-        mirror(&sim).answers.iter().map(|(at, _, _)| at.since(begin).as_millis()).collect();
+        mirror(&sim).responses.iter().map(|(at, _, _)| at.since(begin).as_millis()).collect();
     assert_eq!(times.len(), 30);
     assert_eq!(times.iter().filter(|at| **at < 100).count(), 10, "the burst");
     assert!((3900..=4100).contains(times.last().unwrap()), "20 more at 5 a second: {times:?}");
@@ -299,7 +301,7 @@ fn calls_are_limited_to_the_burst_and_qps() {
 #[test]
 fn restarted_component_resyncs_its_informers() {
     let mut sim = setup(1);
-    let me = sim.world().component(0);
+    let me = sim.world().component_slot(0);
     sim.crash(me);
     remove_pod(&mut sim, 2);
     sim.restart(me);
@@ -323,12 +325,12 @@ fn informer_converges_after_random_faults() {
         let mut sim = setup(3);
         let mut rng = Stream::new(seed, Slot(99), Purpose::named("storm"));
         for _ in 0..60 {
-            let server = ClientHarness::<Mirror>::server(rng.index(3));
+            let server = ClientHarness::<Mirror>::server_slot(rng.index(3));
             let pod = rng.index(12);
             match rng.below(9) {
                 0 => sim.crash(server),
                 1 | 2 => sim.restart(server),
-                3 => cut_off(&mut sim, 0),
+                3 => partition_component(&mut sim, 0),
                 4 => sim.links_mut().heal_all(),
                 5 => sim.world_mut().store.compact(),
                 6 if sim.world().store.get(Kind::Pod, &pod_key(pod)).is_some() => {
@@ -342,7 +344,7 @@ fn informer_converges_after_random_faults() {
         }
         sim.links_mut().heal_all();
         for n in 0..3 {
-            sim.restart(ClientHarness::<Mirror>::server(n));
+            sim.restart(ClientHarness::<Mirror>::server_slot(n));
         }
         sim.run_for(Span::secs(120));
         assert!(is_in_sync(&sim), "seed {seed}");

@@ -33,7 +33,7 @@ impl ErasedStore {
         self.objects.len()
     }
 
-    /// All objects or those of one namespace, by namespace and name.
+    /// Iterates over all objects, or those in one namespace, in key order.
     pub(super) fn list<'s>(
         &'s self,
         namespace: Option<&'s str>,
@@ -46,7 +46,7 @@ impl ErasedStore {
         ObjectsByKey { store: self, keys: keys.take_while(in_namespace) }
     }
 
-    /// The objects under `key` in one index, by namespace and name.
+    /// Iterates over the objects indexed under `key`, sorted by namespace and name.
     pub(super) fn by_index<'s>(
         &'s self,
         index: IndexId,

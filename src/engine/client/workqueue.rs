@@ -6,7 +6,7 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 
 use super::ratelimit::TokenBucket;
 
-/// How a [`WorkQueue`] limits retries.
+/// The retry rate limits of a [`WorkQueue`].
 ///
 /// Source: kubernetes/client-go:util/workqueue/default_rate_limiters.go
 /// `DefaultTypedControllerRateLimiter`.
@@ -14,9 +14,9 @@ use super::ratelimit::TokenBucket;
 pub struct RetryLimit {
     /// Delay after the first failure. Default: 5 ms.
     pub base: Span,
-    /// Longest delay of one key. Default: 1000 s.
+    /// The maximum delay per key. Default: 1000 s.
     pub max: Span,
-    /// Retries of all keys per second; 0 means no limit. Default: 10.
+    /// The retries per second across all keys; 0 means no limit. Default: 10.
     pub qps: u32,
     /// The burst size for retries across all keys. Default: 100.
     pub burst: u32,
@@ -48,7 +48,7 @@ struct KeyState {
 ///
 /// A key added twice before it is taken is queued once. A key added during processing is requeued by
 /// [`WorkQueue::done`]. So a key is never processed concurrently and no change is lost. For delayed keys, the
-/// owner sets one [`super::Alarm`] for [`WorkQueue::next_due`] and calls [`WorkQueue::get`] when it fires.
+/// owner sets one `DeadlineTimer` for [`WorkQueue::next_due`] and calls [`WorkQueue::get`] when it fires.
 /// Source: kubernetes/client-go:util/workqueue/{queue,delaying_queue,rate_limiting_queue}.go.
 #[derive(Clone, Debug)]
 pub struct WorkQueue<K> {
@@ -71,7 +71,6 @@ impl<K: Ord + Clone> Default for WorkQueue<K> {
 }
 
 impl<K: Ord + Clone> WorkQueue<K> {
-    /// An empty queue.
     pub fn new(limit: RetryLimit) -> Self {
         WorkQueue {
             limit,
@@ -134,7 +133,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
         self.failures.get(key).copied().unwrap_or(0)
     }
 
-    /// Takes the next key to work on; [`WorkQueue::done`] must follow.
+    /// Takes the next key. The caller must call [`WorkQueue::done`] after processing it.
     pub fn get(&mut self, now: SimTime) -> Option<K> {
         self.wake(now);
         let key = self.ready.pop_front()?;

@@ -19,19 +19,19 @@ pub enum ActorRole {
     Balancer,
     /// The metrics server.
     Metrics,
-    /// An API server, by its machine's number.
+    /// An API server, by control plane machine index.
     ApiServer(u32),
     /// An etcd member, by zero-based index.
     Etcd(u32),
-    /// A scheduler, by its machine's number.
+    /// A scheduler, by control plane machine index.
     Scheduler(u32),
-    /// A controller manager, by its machine's number.
+    /// A controller manager, by control plane machine index.
     Controllers(u32),
-    /// A kubelet, by its node's number.
+    /// A kubelet, by node index.
     Kubelet(u32),
-    /// A container runtime, by its node's number.
+    /// A container runtime, by node index.
     Runtime(u32),
-    /// A kube-proxy, by its node's number.
+    /// A kube-proxy, by node index.
     Proxy(u32),
     /// A Service client, by zero-based index.
     Traffic(u32),
@@ -81,13 +81,11 @@ struct Inner {
 /// The number of components of each type.
 #[derive(Clone, Copy, Debug)]
 pub struct ActorCounts {
-    /// Control plane machines.
     pub control_planes: u32,
-    /// etcd members.
     pub etcd_members: u32,
-    /// Nodes: control plane machines first, then workers.
+    /// The number of nodes, including control plane machines, which come first.
     pub nodes: u32,
-    /// Clients of Services.
+    /// The number of Service clients.
     pub clients: u32,
     /// The number of cloud providers, each with an autoscaler: 0 or 1.
     pub clouds: u32,
@@ -233,7 +231,6 @@ impl Directory {
         }
     }
 
-    /// The slot of a component.
     pub fn slot(&self, role: ActorRole) -> Slot {
         self.counts().slot(role)
     }
@@ -248,12 +245,12 @@ impl Directory {
         self.inner.names.get(slot.index()).cloned().unwrap_or(arcstr::literal!("outside"))
     }
 
-    /// The slot called `name`.
+    /// Looks up a slot by name.
     pub fn find(&self, name: &str) -> Option<Slot> {
         self.inner.by_name.get(name).copied()
     }
 
-    /// All slots' names, in the order of the slots.
+    /// The names of all slots, in slot order.
     pub fn names(&self) -> &[Str] {
         &self.inner.names
     }
@@ -264,13 +261,13 @@ impl Directory {
         self.inner.machines.get(number as usize)
     }
 
-    /// The machine called `name`.
+    /// Looks up a machine by name.
     pub fn machine(&self, name: &str) -> Option<&ClusterMachine> {
         let number = *self.inner.machine_by_name.get(name)?;
         self.inner.machines.get(number as usize)
     }
 
-    /// All machines: control planes, workers, then those without nodes.
+    /// All machines: control plane machines, then workers, then machines that are not nodes.
     pub fn machines(&self) -> &[ClusterMachine] {
         &self.inner.machines
     }
@@ -280,7 +277,7 @@ impl Directory {
         self.inner.zones.get(name).copied()
     }
 
-    /// The zones' names.
+    /// The names of all zones.
     pub fn zones(&self) -> impl Iterator<Item = &Str> {
         self.inner.zones.keys()
     }

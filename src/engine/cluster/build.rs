@@ -140,7 +140,7 @@ fn create_zone_sites(spec: &ClusterSpec, links: &mut Links) -> OrderedMap<Str, S
     zones
 }
 
-/// Control plane machines as nodes, then the workers.
+/// The control plane nodes, followed by the workers.
 fn all_nodes(spec: &ClusterSpec) -> Vec<NodeSpec> {
     let control = (0..spec.control_planes).map(|number| {
         if let Some(node) = spec.control_plane_nodes.get(number as usize) {
@@ -322,7 +322,7 @@ impl ActorBuilder<'_> {
             schedulers: planes
                 .clone()
                 .map(|n| Scheduler::new(self.configs.scheduler.clone(), balancer, identity(n)))
-                .map(|scheduler| scheduler.hiding_taints(self.spec.kubernetes.hides_taints()))
+                .map(|scheduler| scheduler.with_hidden_taints(self.spec.kubernetes.hides_taints()))
                 .map(Shared::new)
                 .collect(),
             controllers: planes
@@ -357,12 +357,12 @@ impl ActorBuilder<'_> {
         };
         let called = clients.iter().map(|client| client.service.name.clone());
         plan.doors.extend(called.filter(|name| !is_internal(name)));
-        let seat = |(n, node): (u32, &NodeSpec)| -> DockerHost {
+        let docker_host = |(n, node): (u32, &NodeSpec)| -> DockerHost {
             let slots =
                 [ActorRole::Kubelet(n), ActorRole::Runtime(n)].map(|role| self.counts.slot(role));
             (node.name.clone(), slots[0], slots[1])
         };
-        let machines: Vec<DockerHost> = (0u32..).zip(self.nodes).map(seat).collect();
+        let machines: Vec<DockerHost> = (0u32..).zip(self.nodes).map(docker_host).collect();
         Some(Hosts::new(&Arc::new(plan), &machines, self.counts.slot(ActorRole::Kubectl)))
     }
 

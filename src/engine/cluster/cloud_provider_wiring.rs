@@ -78,7 +78,6 @@ fn node_slots(counts: ActorCounts, node: usize) -> [Slot; 3] {
 }
 
 impl Cluster {
-    /// The cloud that provisions machines for the cluster, where there is one.
     fn cloud(&self) -> Option<&SimulatedCloud> {
         self.provisioning.as_ref().map(|provider| &provider.cloud)
     }

@@ -11,11 +11,11 @@ use crate::etcd::Member;
 use crate::etcd::store::MvccStore;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Slot};
 use crate::wire::etcd::{Key, KeyRange, KeyValue, Revision, StoreImage, Value};
-use crate::wire::etcd_restore_losses::{Forgotten, Lost, Restored};
+use crate::wire::etcd_restore_losses::{Restored, RevertedChanges, RevertedObject};
 
 use super::{ActorRole, Cluster};
 
-/// A file that `etcdctl snapshot save` has written.
+/// A snapshot file written by `etcdctl snapshot save`.
 #[derive(Clone, Debug)]
 pub struct Backup {
     /// When the snapshot was taken.
@@ -60,16 +60,15 @@ impl Cluster {
         self.etcd.newest().newest(&range).cloned().collect()
     }
 
-    /// The newest revision that any member knows.
+    /// The highest revision across all members.
     pub fn etcd_revision(&self) -> Revision {
         self.etcd.iter().map(|member| member.store().revision()).max().unwrap_or(0)
     }
 
-    /// Gives every API server another `EncryptionConfiguration`, to be read when it next starts.
+    /// Sets the `EncryptionConfiguration` that each API server loads at its next start.
     ///
-    /// # Errors
-    /// Something is stored that a server with it could not read: the names of the providers that it
-    /// lacks. Nothing has changed then.
+    /// Errors: the providers that the configuration lacks to decrypt the stored data. In that case nothing is
+    /// changed.
     pub fn set_encryption(&mut self, encryption: &Encryption) -> Result<(), OrderedSet<Key>> {
         let missing = missing_providers(&self.stored_pairs("/registry/"), encryption);
         if !missing.is_empty() {
@@ -81,13 +80,13 @@ impl Cluster {
         Ok(())
     }
 
-    /// Keeps a copy of the data directory of the member with this number, from 0.
+    /// Saves a copy of the data directory of the member with this zero-based index.
     #[doc(hidden)]
     pub fn copy_etcd_disk(&mut self, member: usize) {
         self.etcd.copy_disk(member);
     }
 
-    /// Whether a slot is that of an etcd member without a data directory.
+    /// Whether the slot is an etcd member that has lost its data directory.
     pub fn has_lost_its_disk(&self, slot: Slot) -> bool {
         self.member_at(slot).is_some_and(|(_, member)| member.disk().is_lost())
     }
@@ -131,8 +130,8 @@ fn missing_providers(pairs: &[Arc<KeyValue>], encryption: &Encryption) -> Ordere
 }
 
 /// The creations, deletions and updates that a restore undid.
-fn lost_changes(before: &[Arc<KeyValue>], after: &[Arc<KeyValue>]) -> Forgotten {
-    let object = |pair: &KeyValue| pair.value.as_object().and_then(Lost::of);
+fn lost_changes(before: &[Arc<KeyValue>], after: &[Arc<KeyValue>]) -> RevertedChanges {
+    let object = |pair: &KeyValue| pair.value.as_object().and_then(RevertedObject::of);
     let by_key = |pairs: &[Arc<KeyValue>]| -> OrderedMap<Key, Value> {
         pairs.iter().map(|pair| (pair.key.clone(), pair.value.clone())).collect()
     };
@@ -142,7 +141,7 @@ fn lost_changes(before: &[Arc<KeyValue>], after: &[Arc<KeyValue>]) -> Forgotten 
     let differs =
         |pair: &&Arc<KeyValue>| old.get(&pair.key).is_some_and(|value| *value != pair.value);
     let changed = after.iter().filter(differs);
-    Forgotten {
+    RevertedChanges {
         made: created.filter_map(|pair| object(pair)).collect(),
         deleted: deleted.filter_map(|pair| object(pair)).collect(),
         changed: changed.filter_map(|pair| object(pair)).collect(),

@@ -8,8 +8,8 @@ use super::actor_directory::ActorRole;
 use super::message_dispatch::Cluster;
 
 impl Cluster {
-    /// The API servers in the order in which an outside client tries them: first those that the load
-    /// balancer considers healthy.
+    /// The API servers in the order that an external client tries them, with those that pass the load
+    /// balancer's health check first.
     #[doc(hidden)]
     pub fn api_servers_by_health(&self) -> Vec<(Slot, &ApiServer)> {
         let slots = (0..).map(|number| self.directory.slot(ActorRole::ApiServer(number)));

@@ -1,4 +1,4 @@
-//! The table of Kubernetes versions and the differences of the older ones.
+//! The supported Kubernetes versions and the defaults that differ between them.
 //!
 //! Each component's defaults are those of the newest version. An older cluster applies this table first, then
 //! its explicit settings.
@@ -110,7 +110,7 @@ pub const CHANGED_DEFAULTS: &[ChangedDefault] = &[
     },
     gate(37, "kube-apiserver.HPAScaleToZero"),
     gate(37, "kube-controller-manager.MaxUnavailableStatefulSet"),
-    // The gate StorageCapacityScoring.
+    // Feature gate `StorageCapacityScoring`.
     ChangedDefault {
         since: KubernetesVersion(37),
         setting: "kube-scheduler.VolumeBinding.weight",
@@ -122,12 +122,12 @@ pub const CHANGED_DEFAULTS: &[ChangedDefault] = &[
 ];
 
 impl KubernetesVersion {
-    /// The oldest version whose defaults are known.
+    /// The oldest supported version.
     pub const OLDEST: KubernetesVersion = KubernetesVersion(31);
     /// The default version of a cluster.
     pub const NEWEST: KubernetesVersion = KubernetesVersion(37);
 
-    /// Every version whose defaults are known, oldest first.
+    /// All supported versions, oldest first.
     pub fn known() -> impl DoubleEndedIterator<Item = KubernetesVersion> {
         (KubernetesVersion::OLDEST.0..=KubernetesVersion::NEWEST.0).map(KubernetesVersion)
     }
@@ -177,9 +177,9 @@ impl FromStr for KubernetesVersion {
         // Some providers report versions such as `1.33+`.
         let minor = rest.split(['.', '+', '-']).next().unwrap_or(rest);
         let minor = KubernetesVersion(minor.parse().map_err(|_| ())?);
-        let known = major == "1"
+        let is_supported = major == "1"
             && (KubernetesVersion::OLDEST..=KubernetesVersion::NEWEST).contains(&minor);
-        if known { Ok(minor) } else { Err(()) }
+        if is_supported { Ok(minor) } else { Err(()) }
     }
 }
 

@@ -31,7 +31,7 @@ use crate::wire::{Cx, Msg, Note};
 use super::actor_directory::{ActorRole, Directory};
 use super::cloud_provider_wiring::Provisioning;
 
-/// All actors of a run.
+/// The simulated cluster, which owns all actors.
 ///
 /// Large or numerous actors are shared with checkpoints and copied on write, which spreads the cost of a
 /// checkpoint over time.
@@ -53,7 +53,7 @@ pub struct Cluster {
     pub(super) clients: Vec<TrafficGenerator>,
     /// The manually administered hosts. If set, no Kubernetes process runs.
     pub(super) hosts: Option<Hosts>,
-    /// The cloud that provisions machines, where there is one.
+    /// The cloud provider and autoscaler, if configured.
     pub(super) provisioning: Option<Box<Provisioning>>,
     /// The authorization webhook, if configured.
     pub(super) authorizer: Option<WebhookService>,

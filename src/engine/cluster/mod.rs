@@ -1,10 +1,10 @@
-//! The only module that knows every component: it builds the cluster and dispatches messages.
+//! Builds the cluster and dispatches messages. This is the only module that depends on every component.
 //!
 //! [`Cluster`] owns all actors and implements [`kernel::World`](crate::kernel::World) by passing each message
 //! to the actor in its slot. It contains no Kubernetes logic. If a process is down but its machine is up, it
 //! replies "connection refused". If the machine is down, there is no reply.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `spec` | the cluster specification |
 //! | `settings_by_flag_name` | all configurable defaults of all components, by name |
@@ -13,13 +13,13 @@
 //! | `build` | builds the actors from a specification |
 //! | `message_dispatch` | exhaustive message dispatch |
 //! | `dns_lookup_shortcut` | the choice between simulated and direct DNS lookups |
-//! | `sleeping_probes` | waking probes for a pause |
-//! | `note_detail` | how much notes for observers contain |
+//! | `sleeping_probes` | waking sleeping probes before a pause |
+//! | `note_detail` | the level of detail in observer notes |
 //! | `cloud_provider_wiring` | cloud-provisioned machines |
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
 //! | `queries` | read-only queries over the cluster |
-//! | `rest_layer_accessors` | what the REST layer reads: etcd's revisions, API servers, metrics |
+//! | `rest_layer_accessors` | read access for the REST layer: etcd revisions, API servers, metrics |
 //! | `external_apiserver_access` | the API servers, for clients outside the simulation |
 //! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
 //!

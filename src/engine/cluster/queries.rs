@@ -25,11 +25,11 @@ use super::message_dispatch::Cluster;
 /// A group of replicas that elects a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ElectionGroup {
-    /// The etcd members, by Raft.
+    /// The etcd members, which use Raft.
     Etcd,
-    /// The schedulers, by Lease.
+    /// The schedulers, which use a Lease.
     Scheduler,
-    /// The controller managers, by Lease.
+    /// The controller managers, which use a Lease.
     Controllers,
 }
 
@@ -116,12 +116,12 @@ impl Cluster {
         found.is_none_or(|node| node.kubelet.lets_go())
     }
 
-    /// How long a machine that is shut down waits for its pods.
+    /// How long a graceful node shutdown waits for pods to terminate.
     pub fn shutdown_grace_period(&self) -> Span {
         self.nodes.first().map_or(Span::ZERO, |node| node.kubelet.shutdown_grace_period())
     }
 
-    /// The packet rules of a Service in the kernel of the machine called `name`.
+    /// The proxy rules installed for a Service on the named machine.
     pub fn rules_on(&self, name: &str, service: &ObjectKey) -> Option<&ServiceRules> {
         self.runtime(name)?.rules(service)
     }
@@ -154,7 +154,6 @@ impl Cluster {
         self.hosts.as_ref()
     }
 
-    /// All clients of Services.
     pub fn clients(&self) -> &[TrafficGenerator] {
         &self.clients
     }

@@ -30,7 +30,6 @@ impl Cluster {
         self.nodes.get(number as usize)?.kubelet.mounted_version(pod, volume, object)
     }
 
-    /// The metrics server, if one is installed.
     #[doc(hidden)]
     pub fn metrics_server(&self) -> Option<&MetricsServer> {
         self.metrics.as_ref()

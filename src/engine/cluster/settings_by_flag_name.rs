@@ -1,4 +1,4 @@
-//! All configurable defaults of all components, by the names of the real flags.
+//! The settings of all components, keyed by their upstream flag names.
 //!
 //! A name has the form `component.flag` (`kube-scheduler.kube-api-qps`). The component can be omitted if the
 //! flag is unique.
@@ -27,11 +27,11 @@ macro_rules! components {
         }
 
         impl Configs {
-            /// Changes one default.
+            /// Overrides one setting.
             ///
             /// Errors: the flag is unknown or ambiguous, or the value is invalid.
             pub fn set(&mut self, name: &str, value: &str) -> Result<(), SettingError> {
-                let name = with_component(name);
+                let name = qualify_flag(name);
                 let mut found: Vec<&'static str> = Vec::new();
                 $(found.extend(find_setting($settings, $name, name).map(|_| $name));)*
                 match found.as_slice() {
@@ -68,7 +68,7 @@ components! {
     kubeadm: super::kubeadm::Config = "kubeadm", super::kubeadm::SETTINGS;
 }
 
-/// Why a default could not be changed.
+/// An error in a setting override.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SettingError {
     /// No component has such a flag.
@@ -103,8 +103,8 @@ const APPLIED_LAST: [&str; 6] = [
     "nftables.minSyncPeriod",
 ];
 
-/// `leader-elect` alone means the controller manager's flag, as it does in stored scenarios.
-fn with_component(name: &str) -> &str {
+/// Resolves an unqualified `leader-elect` to the controller manager's flag, as existing scenarios expect.
+fn qualify_flag(name: &str) -> &str {
     match name.trim_start_matches("--") {
         "leader-elect" => "kube-controller-manager.leader-elect",
         _ => name,

@@ -19,10 +19,10 @@ use super::snapshot::InitialSnapshot;
 pub struct ClusterSpec {
     /// The Kubernetes version, which determines the defaults. Default: the newest.
     pub kubernetes: KubernetesVersion,
-    /// Control plane machines (each runs an API server, a scheduler and a controller manager).
-    /// Range: 1 ..= 7, or 0 without nodes for a cluster of etcd alone. Default: 1.
+    /// The number of control plane machines, each with an API server, a scheduler and a controller manager.
+    /// Range: 1 ..= 7, or 0 for an etcd-only cluster without nodes. Default: 1.
     pub control_planes: u32,
-    /// Members of etcd, on the control plane machines first. Range: 1, 3, 5, 7. Default: 1.
+    /// The number of etcd members, placed on control plane machines first. Range: 1, 3, 5, 7. Default: 1.
     pub etcd_members: u32,
     /// Whether etcd runs on dedicated machines (external) instead of the control plane (stacked). Default:
     /// false.
@@ -48,7 +48,7 @@ pub struct ClusterSpec {
     pub catalog: crate::programs::Catalog,
     /// Clients of Services.
     pub traffic: Vec<TrafficSpec>,
-    /// Changed defaults, by the names of the real flags.
+    /// Setting overrides, by upstream flag name.
     pub settings: Vec<(Str, Str)>,
     /// The manually run containers of a scenario without Kubernetes. If set, `control_planes` and
     /// `etcd_members` are 0. Default: none.
@@ -75,15 +75,14 @@ pub struct ClusterSpec {
 /// One worker machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeSpec {
-    /// The node name.
     pub name: Str,
     /// The CPU capacity in millicores.
     pub cpu_milli: i64,
-    /// Memory \[bytes\].
+    /// The memory capacity in bytes.
     pub memory: i64,
     /// The maximum number of pods. Default: 110.
     pub pods: i64,
-    /// Disk for logs, layers and emptyDir \[bytes\].
+    /// The disk capacity for logs, layers and emptyDir volumes, in bytes.
     pub ephemeral_storage: i64,
     /// Extended resources, by name.
     pub extended: OrderedMap<Str, i64>,
@@ -102,7 +101,7 @@ pub struct NodeSpec {
     pub known: Option<Arc<Node>>,
     /// Whether the machine registers as a Node. Managed control plane machines do not.
     pub registers: bool,
-    /// Whether it is a new machine, on which no system pod has run yet. Default: no.
+    /// Whether the machine is new and has not run any system pods yet. Default: no.
     pub joins_later: bool,
     /// The `containerRuntimeVersion`, such as `cri-o://1.34.0`. Default: containerd.
     pub runtime: Str,
@@ -113,7 +112,6 @@ pub struct NodeSpec {
 /// A group of worker nodes provided by the cloud.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupSpec {
-    /// The name of the group.
     pub name: Str,
     /// The minimum number of nodes.
     pub min: u32,
@@ -127,7 +125,7 @@ pub struct GroupSpec {
     pub machines: Vec<Str>,
 }
 
-/// The link between two zones, in place of the default.
+/// Overrides the default link between two zones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ZoneLink {
     /// The first zone. External clients are in the zone `outside`.
@@ -141,9 +139,9 @@ pub struct ZoneLink {
 /// The properties of a container image.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ImageSpec {
-    /// Size \[bytes\]; unset means guessed from the name.
+    /// The size in bytes. If `None`, it is estimated from the name.
     pub size: Option<i64>,
-    /// How long a pull takes; unset means by size.
+    /// The pull duration. If `None`, it is derived from the size.
     pub pull: Option<Span>,
     /// The behavior of the image's programs.
     pub app: AppModelOverrides,
@@ -181,7 +179,6 @@ impl ClientLocation {
 /// A client of a Service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TrafficSpec {
-    /// The client's name.
     pub name: Str,
     /// The Service to call.
     pub service: ObjectKey,
@@ -223,11 +220,11 @@ pub const DEFAULT_ZONE: Str = arcstr::literal!("a");
 pub const OUTSIDE_ZONE: Str = arcstr::literal!("outside");
 
 /// The link from a host to its zone's switch. Traffic within a zone crosses two of them.
-/// Simplified: the usual quarter of a millisecond inside a data centre.
+/// Simplified: a typical latency of 0.25 ms within a data center.
 pub const HOST_LINK: LinkSpec = LinkSpec::clean(Span::micros(100), Span::micros(50));
 
 /// The link between two zones of a region.
-/// Simplified: the usual half to one millisecond between zones of a cloud.
+/// Simplified: a typical latency of 0.5 to 1 ms between cloud zones.
 pub const ZONE_LINK: LinkSpec = LinkSpec::clean(Span::micros(500), Span::micros(200));
 
 /// The link between external clients and a zone.
@@ -264,7 +261,7 @@ impl Default for ClusterSpec {
 }
 
 impl NodeSpec {
-    /// A machine with 4 processors and 16 GiB, in the default zone.
+    /// Creates a node with 4 CPUs and 16 GiB in the default zone.
     pub fn named(name: impl Into<Str>) -> Self {
         NodeSpec {
             name: name.into(),
@@ -288,13 +285,13 @@ impl NodeSpec {
 }
 
 impl ClusterSpec {
-    /// A cluster with `count` equal workers `n1`, `n2`, …
+    /// Creates a cluster with `count` identical workers named `n1`, `n2`, …
     pub fn with_workers(count: usize) -> Self {
         let nodes = (1..=count).map(|number| NodeSpec::named(format!("n{number}"))).collect();
         ClusterSpec { nodes, ..ClusterSpec::default() }
     }
 
-    /// The zones that appear, sorted; at least one.
+    /// The zones in use, sorted. Never empty.
     pub fn zones(&self) -> Vec<Str> {
         let machines = self.nodes.iter().chain(&self.control_plane_nodes);
         let node_zones = machines.map(|node| node.zone.clone());
@@ -308,7 +305,7 @@ impl ClusterSpec {
         zones
     }
 
-    /// The zone of a control plane machine, by its number from 0.
+    /// The zone of the control plane machine with this zero-based index.
     pub fn control_plane_zone(&self, number: u32) -> Str {
         let configured = &self.control_plane_zones;
         let zones = if configured.is_empty() { self.zones() } else { configured.clone() };

@@ -3,8 +3,8 @@
 //!
 //! Soft state: none.
 //!
-//! Simplified: upstream it runs inside the API server, and also calls the discovery endpoint; here a
-//! ready endpoint is taken to answer. The aggregated API itself is not served.
+//! Simplified: upstream runs this inside the API server and also calls the discovery endpoint. Here a ready
+//! endpoint is assumed to respond, and the aggregated API is not served.
 //! Source: kubernetes/kube-aggregator:pkg/controllers/status/{local,remote}.
 
 use serde_json::{Value, json};
@@ -29,7 +29,6 @@ const HTTPS_PORT: i64 = 443;
 pub(super) struct ApiServiceController;
 
 impl Controller for ApiServiceController {
-    /// An APIService.
     type Key = ObjectKey;
     type Progress = ();
 

@@ -41,14 +41,14 @@ pub use crate::aliases::controllers_attach_detach::*;
 /// Source: kubernetes/kubernetes:pkg/controller/volume/attachdetach/attach_detach_controller.go
 /// `ReconcilerMaxWaitForUnmountDuration`.
 pub const MAX_WAIT_FOR_UNMOUNT: Span = Span::mins(6);
-/// How long it takes to attach a disk, and to detach it.
+/// The time to attach or detach a disk.
 ///
 /// Simplified: a typical duration for a cloud disk.
 pub const ATTACH_DETACH_DURATION: Span = Span::secs(2);
 /// The delay until a node reports an unmount. A pod that returns to the node within this time reuses the
 /// attachment.
 ///
-/// Simplified: half the period in which nodes report their status.
+/// Simplified: half the node status update period.
 const UNMOUNT_REPORT_DELAY: Span = Span::secs(5);
 /// The time until a node notices a deleted pod, or is itself detected as unresponsive.
 const UNMOUNT_TIME: Span = Span::secs(60);
@@ -58,7 +58,6 @@ const SUCCESSFUL_ATTACH_VOLUME: Str = arcstr::literal!("SuccessfulAttachVolume")
 /// The volume name and the node name.
 type AttachmentKey = (Str, Str);
 
-/// The attach/detach controller.
 #[derive(Clone, Debug, Default)]
 pub struct AttachDetachController {
     idle_since: OrderedMap<AttachmentKey, Time>,
@@ -141,9 +140,9 @@ impl AttachDetachController {
         actions.patch(attachment, Patch::Status(attached.into()));
         for pod in pods {
             self.warned_pods.remove(&(volume.clone(), pod.metadata.uid));
-            let about = ObjectReference::to(Kind::Pod, &pod.metadata);
+            let involved = ObjectReference::to(Kind::Pod, &pod.metadata);
             let message = format!("AttachVolume.Attach succeeded for volume \"{volume}\"");
-            actions.events.push(PendingEvent::normal(about, SUCCESSFUL_ATTACH_VOLUME, message));
+            actions.events.push(PendingEvent::normal(involved, SUCCESSFUL_ATTACH_VOLUME, message));
         }
     }
 
@@ -212,8 +211,8 @@ impl AttachDetachController {
                 format!("Volume is already used by pod(s) {}", names.join(", "))
             };
             let message = format!("Multi-Attach error for volume \"{volume}\" {detail}");
-            let about = ObjectReference::to(Kind::Pod, &pod.metadata);
-            actions.events.push(PendingEvent::warning(about, FAILED_ATTACH_VOLUME, message));
+            let involved = ObjectReference::to(Kind::Pod, &pod.metadata);
+            actions.events.push(PendingEvent::warning(involved, FAILED_ATTACH_VOLUME, message));
         }
     }
 }

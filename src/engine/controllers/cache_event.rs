@@ -13,7 +13,7 @@ pub struct InformerEvent {
     pub new: Option<Object>,
 }
 
-/// The old and new objects of a [`InformerEvent`], downcast to one kind.
+/// The old and new objects of an [`InformerEvent`], downcast to one kind.
 pub type OldAndNew<'a, R> = (Option<&'a Arc<R>>, Option<&'a Arc<R>>);
 
 impl InformerEvent {

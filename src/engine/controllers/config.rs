@@ -10,7 +10,7 @@ use super::{hpa, node_lifecycle, service_lb, volume_binder};
 
 /// The configuration of a controller manager.
 ///
-/// Every field is the flag of `kube-controller-manager` of the same name.
+/// Each field corresponds to the `kube-controller-manager` flag of the same name.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Config {
     /// The QPS limit of each controller's client. Default: 20.
@@ -68,7 +68,7 @@ pub struct Config {
     pub endpointslice_updates_batch_period: Span,
     /// The validity period of certificates signed by the cluster. Default: one year.
     pub cluster_signing_duration: Span,
-    /// How often a claim without a volume is checked again. Default: 15 s.
+    /// The resync period for unbound claims. Default: 15 s.
     pub pvclaimbinder_sync_period: Span,
     /// The flags of the HorizontalPodAutoscaler controller.
     pub hpa: hpa::Config,

@@ -63,7 +63,7 @@ impl<R: Resource> OwnershipClaims<R> {
             .is_some_and(|object| object.meta().uid == owner.uid && !object.meta().is_terminating())
     }
 
-    /// The writes: adoptions first, then releases.
+    /// The patches that adopt and then release objects.
     pub fn patches(&self, kind: Kind, owner: &ObjectMeta) -> Vec<ApiCall> {
         let reference = owner_reference(kind, owner);
         let patch = |object: &Arc<R>, adopt: bool| ApiCall::Patch {

@@ -109,8 +109,9 @@ impl RevisionSearch {
     /// Starts the search from the cached revisions.
     pub fn begin(view: &ControllerView<'_>, owner: &RevisionOwner<'_>) -> RevisionSearchStep {
         let owned = view.caches.controlled_by::<ControllerRevision>(owner.meta.uid);
-        let orphans =
-            view.caches.adoptable::<ControllerRevision>(&owner.meta.namespace, owner.selector);
+        let orphans = view
+            .caches
+            .adoptable_orphans::<ControllerRevision>(&owner.meta.namespace, owner.selector);
         let mut claims = claim_objects(owner.meta, owner.selector, owned, orphans);
         if !owner.releases {
             claims.owned.append(&mut claims.release);
@@ -176,7 +177,7 @@ pub fn sort_revisions(revisions: &mut [Arc<ControllerRevision>]) {
 }
 
 impl DesiredRevision {
-    /// The revision of `template` for its owner.
+    /// Describes the desired revision for an owner's `template`.
     pub fn new(
         (kind, owner): (Kind, &ObjectMeta),
         template: &PodTemplateSpec,

@@ -120,10 +120,10 @@ pub trait Controller: Clone + Debug + Send + Sync + 'static {
     /// The state of a sync that is waiting for API responses.
     type Progress: Clone + Debug + Send + Sync;
 
-    /// Upstream's name, as `--controllers` takes it.
+    /// The upstream name, as accepted by `--controllers`.
     /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/names/controller_names.go.
     const NAME: &'static str;
-    /// The `source.component` of its Events.
+    /// The `source.component` of the controller's Events.
     const EVENT_SOURCE: &'static str = Self::NAME;
     /// The controller's service account in `kube-system`. If empty, it uses the manager's identity.
     /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/{apps,batch,core}.go (`NewClient`, with
@@ -303,20 +303,20 @@ pub struct PendingEvent {
 
 impl PendingEvent {
     /// Creates a `Normal` Event.
-    pub fn normal(about: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
-        PendingEvent { about, kind: EventType::Normal, reason, message: message.into() }
+    pub fn normal(involved: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
+        PendingEvent { about: involved, kind: EventType::Normal, reason, message: message.into() }
     }
 
     /// Creates a `Warning` Event.
-    pub fn warning(about: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
-        PendingEvent { about, kind: EventType::Warning, reason, message: message.into() }
+    pub fn warning(involved: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
+        PendingEvent { about: involved, kind: EventType::Warning, reason, message: message.into() }
     }
 }
 
 /// Collects the Events that a sync records about its object.
 #[derive(Clone, Debug)]
 pub struct EventBuilder {
-    about: ObjectReference,
+    involved: ObjectReference,
     /// The Events not yet recorded.
     pub said: Vec<PendingEvent>,
 }
@@ -324,17 +324,17 @@ pub struct EventBuilder {
 impl EventBuilder {
     /// Creates an empty builder for the given object.
     pub fn about(kind: Kind, meta: &ObjectMeta) -> Self {
-        EventBuilder { about: ObjectReference::to(kind, meta), said: Vec::new() }
+        EventBuilder { involved: ObjectReference::to(kind, meta), said: Vec::new() }
     }
 
     /// Adds a `Normal` Event.
     pub fn say(&mut self, reason: impl Into<Str>, message: impl Into<Str>) {
-        self.said.push(PendingEvent::normal(self.about.clone(), reason.into(), message));
+        self.said.push(PendingEvent::normal(self.involved.clone(), reason.into(), message));
     }
 
     /// Adds a `Warning` Event.
     pub fn warn(&mut self, reason: impl Into<Str>, message: impl Into<Str>) {
-        self.said.push(PendingEvent::warning(self.about.clone(), reason.into(), message));
+        self.said.push(PendingEvent::warning(self.involved.clone(), reason.into(), message));
     }
 
     /// Takes the collected Events.

@@ -30,7 +30,6 @@ const UNBOUND_POD_RECHECK_DELAY: Span = Span::secs(1);
 /// Tolerations longer than a hundred years are treated as unlimited.
 const MAX_TOLERATION_SECONDS: u64 = 100 * 365 * 86_400;
 
-/// The device taint eviction controller.
 #[derive(Clone, Debug, Default)]
 pub struct DeviceTaintEvictionController {
     /// Keyed by claim.
@@ -47,7 +46,7 @@ fn taints_devices(object: &Object) -> bool {
             .is_some_and(|devices| devices.iter().any(|device| device.get("taints").is_some()))
 }
 
-/// The entry of a device in its slice.
+/// Finds a device in its ResourceSlice.
 fn find_device<'v>(view: &ControllerView<'v>, id: &DeviceId) -> Option<&'v Value> {
     let mut slices = view.caches.all_stored(Kind::ResourceSlice);
     slices.find_map(|slice| {
@@ -102,7 +101,7 @@ fn consuming_pods<'v>(view: &ControllerView<'v>, claim: &Object) -> Vec<&'v Arc<
 }
 
 impl Controller for DeviceTaintEvictionController {
-    /// A claim.
+    /// The key of a ResourceClaim.
     type Key = ObjectKey;
     /// The pods that were marked with DisruptionTarget and are deleted next.
     type Progress = Vec<(ObjectKey, Uid)>;

@@ -3,9 +3,9 @@
 //!
 //! The slices are owned by the Endpoints, so the garbage collector deletes them with it.
 //!
-//! Soft state: the slices that were created and are not in the cache yet.
+//! Soft state: created slices that are not yet in the cache.
 //!
-//! Simplified: no Event reports addresses that are left out.
+//! Simplified: no Event is recorded for skipped addresses.
 //! Source: kubernetes/kubernetes:pkg/controller/endpointslicemirroring.
 
 use std::sync::Arc;
@@ -31,13 +31,12 @@ use super::informers::InformerEvent;
 
 const MANAGED_BY: Str = arcstr::literal!("endpointslicemirroring-controller.k8s.io");
 const SKIP_MIRROR_LABEL: &str = "endpointslice.kubernetes.io/skip-mirror";
-/// Marks Endpoints that are a lock for leader election.
+/// Marks an Endpoints object used as a leader election lock.
 const LEADER_ANNOTATION: &str = "control-plane.alpha.kubernetes.io/leader";
 const TRIGGER_TIME_ANNOTATION: &str = "endpoints.kubernetes.io/last-change-trigger-time";
 /// Source: `--mirroring-max-endpoints-per-subset`.
 const MAX_ENDPOINTS: usize = 1_000;
 
-/// The EndpointSlice mirroring controller.
 #[derive(Clone, Debug, Default)]
 pub(super) struct EndpointSliceMirroringController {
     expectations: Expectations,
@@ -125,20 +124,22 @@ fn is_mirrored(slice: &ObjectMeta) -> bool {
     slice.labels.get(&MANAGED_BY_LABEL) == Some(&MANAGED_BY)
 }
 
-fn items<'v>(owner: &'v Value, field: &str) -> impl Iterator<Item = &'v Value> + use<'v> {
+fn array_field<'v>(owner: &'v Value, field: &str) -> impl Iterator<Item = &'v Value> + use<'v> {
     owner.get(field).and_then(Value::as_array).into_iter().flatten()
 }
 
-/// The slices, without names, that mirror an Endpoints object.
+/// Builds the unnamed slices that mirror an Endpoints object.
 fn mirrored_slices(endpoints: &Object) -> Vec<EndpointSlice> {
     type ByAddress = OrderedMap<Vec<Str>, Endpoint>;
     let mut groups: OrderedMap<(&str, Vec<EndpointPort>), ByAddress> = OrderedMap::new();
     let raw = endpoints.to_json();
-    for subset in items(&raw, "subsets") {
-        let mut ports: Vec<EndpointPort> = items(subset, "ports").filter_map(parse_port).collect();
+    for subset in array_field(&raw, "subsets") {
+        let mut ports: Vec<EndpointPort> =
+            array_field(subset, "ports").filter_map(parse_port).collect();
         ports.sort();
         for (list, ready) in [("addresses", true), ("notReadyAddresses", false)] {
-            for endpoint in items(subset, list).filter_map(|address| parse_endpoint(address, ready))
+            for endpoint in
+                array_field(subset, list).filter_map(|address| parse_endpoint(address, ready))
             {
                 let is_v6 = endpoint.addresses.iter().any(|address| address.contains(':'));
                 let family = if is_v6 { "IPv6" } else { "IPv4" };
@@ -184,7 +185,7 @@ fn parse_endpoint(address: &Value, ready: bool) -> Option<Endpoint> {
     let text = |field: &str| address.get(field).and_then(Value::as_str).map(Str::from);
     Some(Endpoint {
         addresses: vec![text("ip")?],
-        // Upstream leaves `serving` unset, which readers take to equal `ready`.
+        // Upstream leaves `serving` unset, which consumers treat as equal to `ready`.
         conditions: EndpointConditions { ready, serving: ready, terminating: false },
         hostname: text("hostname").unwrap_or_default(),
         node_name: text("nodeName").unwrap_or_default(),

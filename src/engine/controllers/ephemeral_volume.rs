@@ -20,7 +20,6 @@ use super::controller_trait::{
 };
 use super::informers::InformerEvent;
 
-/// The ephemeral volume controller.
 #[derive(Clone, Debug)]
 pub struct EphemeralVolumeController;
 
@@ -42,7 +41,7 @@ fn claim_from_template(pod: &Pod, volume: &Volume) -> Option<Object> {
 }
 
 impl Controller for EphemeralVolumeController {
-    /// A pod.
+    /// The key of a pod.
     type Key = ObjectKey;
     type Progress = ();
 

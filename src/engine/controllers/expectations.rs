@@ -18,7 +18,7 @@ use crate::kernel::{FixedMap, OrderedSet, Span};
 /// Source: kubernetes/kubernetes:pkg/controller/controller_utils.go `ExpectationsTimeout`.
 pub const EXPECTATIONS_TIMEOUT: Span = Span::mins(5);
 
-/// The expectations of one controller, by the key of its objects.
+/// A controller's expectations, by owner key.
 #[derive(Clone, Debug, Default)]
 pub struct Expectations {
     by_key: FixedMap<ObjectKey, PendingChanges>,

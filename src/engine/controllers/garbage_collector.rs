@@ -32,10 +32,10 @@ use super::informers::InformerEvent;
 #[doc(hidden)]
 pub use crate::aliases::controllers_garbage_collector::*;
 
-/// Finalizer of a foreground deletion.
+/// The finalizer for foreground deletion.
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/types.go `FinalizerDeleteDependents`.
 pub const FINALIZER_FOREGROUND: Str = arcstr::literal!("foregroundDeletion");
-/// Finalizer of an orphaning deletion.
+/// The finalizer for orphan deletion.
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/types.go `FinalizerOrphanDependents`.
 pub const FINALIZER_ORPHAN: Str = arcstr::literal!("orphan");
 const OWNER_REF_INVALID_NAMESPACE: Str = arcstr::literal!("OwnerRefInvalidNamespace");
@@ -84,7 +84,6 @@ pub enum GcPhase {
 
 type OwnerIdentity = (Kind, ObjectKey, Uid);
 
-/// The garbage collector.
 #[derive(Clone, Debug, Default)]
 pub struct GarbageCollector {
     absent: OrderedSet<OwnerIdentity>,
@@ -130,7 +129,7 @@ impl Controller for GarbageCollector {
         if let Some(new) = new {
             on_added_or_updated(view, old.filter(|_| same_uid), new, queue);
         }
-        // An owner that waits for its dependents may have one fewer now.
+        // An owner in foreground deletion may have lost a blocking dependent.
         let lost = |old: &&Object| {
             let owners = &old.meta().owner_references;
             deleted.is_some() || new.is_some_and(|new| new.meta().owner_references != *owners)
@@ -407,8 +406,8 @@ fn invalid_namespace_event(
         owner.name,
         owner.uid,
     );
-    let about = ObjectReference::to(object.kind(), object.meta());
-    elsewhere.then(|| PendingEvent::warning(about, OWNER_REF_INVALID_NAMESPACE, message))
+    let involved = ObjectReference::to(object.kind(), object.meta());
+    elsewhere.then(|| PendingEvent::warning(involved, OWNER_REF_INVALID_NAMESPACE, message))
 }
 
 fn has_finalizer(meta: &ObjectMeta, finalizer: &Str) -> bool {

@@ -1,6 +1,5 @@
-//! The status half of a Gateway controller: reports whether each GatewayClass, Gateway and
-//! HTTPRoute is accepted, why not, and each Gateway's address. Without controller pods they all
-//! stay pending.
+//! Gateway status controller: reports whether each GatewayClass, Gateway and HTTPRoute is accepted, with a
+//! reason, and sets each Gateway's address. They all stay pending if no controller pod runs.
 //!
 //! Request routing is implemented in the pods themselves (`runtime`).
 //!
@@ -36,7 +35,7 @@ use super::informers::{Caches, InformerEvent};
 #[doc(hidden)]
 pub use crate::aliases::controllers_gateway::*;
 
-/// The controller of the Gateway API.
+/// Updates the status of Gateway API objects.
 ///
 /// Soft state: the parsed Gateway API objects.
 #[derive(Clone, Debug, Default)]

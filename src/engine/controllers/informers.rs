@@ -40,32 +40,31 @@ pub use super::pod_counts_by_owner::PodSelector;
 #[doc(hidden)]
 pub use crate::aliases::controllers_informers::*;
 
-/// Index of every kind: the uid of the managing controller.
+/// Indexes every kind by controller UID.
 const BY_CONTROLLER: IndexId = IndexId(0);
-/// Index of every kind: the namespace, for objects without a managing controller.
+/// Indexes objects without a controller by namespace.
 const ORPHANS: IndexId = IndexId(1);
-/// Index of pods: the node.
+/// Indexes pods by node name.
 const BY_NODE: IndexId = IndexId(2);
-/// Index of pods: [`TERMINATED`], or else [`TERMINATING`].
+/// Indexes pods under [`TERMINATED`] or [`TERMINATING`].
 const BY_TERMINATION: IndexId = IndexId(3);
-/// Index of Job pods: the Job's UID. Pods that have succeeded, are counted and carry that UID as a label use
-/// its string form.
+/// Indexes Job pods by Job UID. Succeeded pods that are already counted and have that UID as a label are
+/// indexed by its string form.
 const BY_JOB: IndexId = IndexId(4);
-/// Index of attachments: the volume.
+/// Indexes VolumeAttachments by volume name.
 const BY_VOLUME: IndexId = IndexId(2);
-/// Index of Secrets: the ServiceAccount whose token they hold.
+/// Indexes token Secrets by ServiceAccount.
 const BY_ACCOUNT: IndexId = IndexId(2);
-/// Index of Services: the empty name, for those with node ports.
+/// Indexes the Services that have node ports, all under the empty name.
 const EXPOSED: IndexId = IndexId(2);
 
 /// Pods whose phase is Succeeded or Failed.
 const TERMINATED: Str = arcstr::literal!("ended");
-/// Other pods that are being deleted.
+/// Pods that are being deleted and have not yet terminated.
 const TERMINATING: Str = arcstr::literal!("terminating");
 
 macro_rules! caches {
     ($($field:ident: $kind:ident,)*) => {
-        /// Whether the kind has an informer.
         const fn has_informer(kind: Kind) -> bool {
             matches!(kind, $(Kind::$kind)|*)
         }
@@ -75,21 +74,19 @@ macro_rules! caches {
         pub struct Caches {
             $($field: Informer<$kind>,)*
             others: MetadataCache,
-            /// Objects by their labels and by their selectors.
+            /// Indexes by label and by selector.
             labels: LabelIndexes,
             /// Volumes available for binding.
             volume_index: VolumeIndex,
             /// Object keys by kind and UID.
             places: SharedMap<(Kind, Uid), ObjectKey>,
-            /// How many pods each controller object has.
+            /// Pod counts by controller.
             pod_counts: PodCounts,
-            /// The pods of each budget.
+            /// Pod counts by PodDisruptionBudget.
             budget_counts: OrderedMap<ObjectKey, BudgetCounts>,
             /// Pod usage per quota, by namespace and name.
             quota_totals: OrderedMap<Str, OrderedMap<Str, QuotaTotals>>,
-            /// The nodes and the CPU of each zone.
             zones: ZoneTotals,
-            /// The addresses of load balancers.
             balancer_addresses: BalancerAddresses,
             /// Pods by the PersistentVolumeClaims they reference.
             claim_users: PodsByPvc,
@@ -172,7 +169,7 @@ macro_rules! caches {
                 }
             }
 
-            /// The object called `key`, of any kind.
+            /// Looks up an object of any kind.
             pub fn object(&self, kind: Kind, key: &ObjectKey) -> Option<Object> {
                 $(if kind == Kind::$kind {
                     return self.$field.get(key).cloned().map(Resource::into_object);
@@ -205,7 +202,6 @@ macro_rules! caches {
                     .chain(further)
             }
 
-            /// How many objects `uid` owns.
             pub fn count_dependents(&self, uid: Uid) -> usize {
                 let further = self.further_owners.get(&uid).map_or(0, OrderedSet::len);
                 further $(+ self.count_controlled_by::<$kind>(uid))*
@@ -269,7 +265,7 @@ const UNWATCHED: &[Kind] = &[
     Kind::StorageVersionMigration,
 ];
 
-/// An informer with the indexes that every kind has.
+/// Creates an informer with the indexes common to all kinds.
 fn informer<R: Resource>() -> Informer<R> {
     Informer::new(builtin_informer_id(R::KIND)).index(controller_key).index(orphan_key)
 }
@@ -341,7 +337,7 @@ impl Caches {
 
     /// All objects of a kind in the metadata cache.
     pub fn all_stored(&self, kind: Kind) -> impl Iterator<Item = &Object> {
-        self.others.of_kind(kind)
+        self.others.list_kind(kind)
     }
 
     pub fn custom_kinds(&self) -> impl Iterator<Item = Kind> {

@@ -1,5 +1,5 @@
-//! The status half of an ingress controller: writes the address of its pods into each Ingress.
-//! Without such pods the Ingress gets no address.
+//! Ingress status controller: publishes the ingress controller's address in each Ingress. An Ingress has no
+//! address if no controller pod runs.
 //!
 //! Request routing is implemented in the pods themselves (`runtime`).
 //!
@@ -24,7 +24,6 @@ use super::controller_trait::{
 };
 use super::informers::{Caches, InformerEvent};
 
-/// The controller of Ingresses.
 #[derive(Clone, Debug, Default)]
 pub struct IngressController {
     /// The keys of all Ingresses. While it is empty, other changes are ignored.
@@ -127,7 +126,7 @@ fn ingress_addresses(ingress: &IngressRules, caches: &Caches) -> Option<(Value, 
             table.set_class(&stored.metadata.name, Some(stored));
         }
     }
-    let mut services = caches.exposed_services();
+    let mut services = caches.node_port_services();
     let (service, user) = services.find_map(|service| {
         let (program, user) = ready_controller(service, caches)?;
         table.belongs(ingress, program).then_some((service, user))

@@ -1,5 +1,5 @@
-//! Longhorn manager: labels its own pods once they listen, and only then do Longhorn's Services
-//! select them. No manifest shows these labels on a pod.
+//! Longhorn manager: labels its pods once they are listening, so that Longhorn's Services select them. The
+//! pod manifests do not contain these labels.
 //!
 //! Soft state: none.
 //!

@@ -37,7 +37,6 @@ struct ControllerCallTag {
     call_id: WorkerCallId,
 }
 
-/// The controller manager's process.
 #[derive(Clone, Debug)]
 pub struct ControllerManager {
     config: Config,

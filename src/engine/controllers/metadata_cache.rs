@@ -3,8 +3,8 @@
 //!
 //! A custom kind is watched as soon as its CRD is observed.
 //!
-//! Simplified: upstream keeps the metadata alone, looks for new kinds every 30 s, and ends the watch
-//! of a kind whose definition is gone.
+//! Simplified: upstream caches only the metadata, discovers new kinds every 30 s, and stops watching a kind
+//! when its CRD is deleted.
 //! Source: kubernetes/kubernetes:pkg/controller/garbagecollector/graph_builder.go `syncMonitors`.
 
 use crate::api::{Kind, Object, ObjectKey};
@@ -76,7 +76,7 @@ impl MetadataCache {
         self.stores.values().all(|store| store.synced || custom(store))
     }
 
-    /// The custom kinds whose definitions were seen.
+    /// The custom kinds whose CRDs have been observed.
     pub(super) fn custom_kinds(&self) -> impl Iterator<Item = Kind> {
         let kinds =
             self.stores.range(id_from_index(Kind::ALL.len())..).map(|(_, store)| store.kind);
@@ -96,11 +96,10 @@ impl MetadataCache {
         self.stores.values().flat_map(|store| store.objects.values())
     }
 
-    pub(super) fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &Object> {
+    pub(super) fn list_kind(&self, kind: Kind) -> impl Iterator<Item = &Object> {
         self.store_for(kind).into_iter().flat_map(|store| store.objects.values())
     }
 
-    /// The objects of a kind in a namespace.
     pub(super) fn in_namespace<'a>(
         &'a self,
         kind: Kind,
@@ -139,8 +138,8 @@ impl MetadataCache {
         }
         let Some(Object::Stored(stored)) = &change.new else { return };
         let Some(definition) = stored.definition() else { return };
-        let known = self.custom_kinds().any(|kind| definition.is_of(kind));
-        if !known {
+        let is_known = self.custom_kinds().any(|kind| definition.is_of(kind));
+        if !is_known {
             let last = self.stores.last_key_value().map_or(0, |(id, _)| usize::from(id.0) + 1);
             let id = id_from_index(last.max(Kind::ALL.len()));
             self.stores.insert(id, empty_store(definition.kind()));

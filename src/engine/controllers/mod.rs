@@ -5,18 +5,18 @@
 //! Only the holder of the Lease `kube-system/kube-controller-manager` is active. A manager that loses the
 //! Lease exits and restarts with empty state.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `manager` | the process: its Lease, its caches, the identity of each controller |
+//! | `manager` | the process: leader election, caches and controller credentials |
 //! | `controller_trait` | the controller interface and the list of controllers |
 //! | `work_queue_runner` | runs one controller: work queue, workers, rate limit |
 //! | `informers` `metadata_cache` `pod_counts_by_owner` `pods_by_pvc` `cache_event` | shared caches and indexes |
 //! | `enqueue_causes` | the events that enqueued keys, for the observers |
 //! | `config` | the flags |
-//! | `queue_key_display` | how their keys read |
-//! | `controller_ref_manager` `pod_control` `expectations` `controller_revisions` | what several controllers need |
+//! | `queue_key_display` | formatting of work queue keys |
+//! | `controller_ref_manager` `pod_control` `expectations` `controller_revisions` | helpers shared by several controllers |
 //! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service_availability` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `certificates` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
-//! | `prometheus_operator` `longhorn_pod_labels` | programs that people install, and whose manifests alone do not tell which pods there will be |
+//! | `prometheus_operator` `longhorn_pod_labels` | third-party add-ons whose pods cannot be derived from their manifests alone |
 //! | `test_harness` | controllers against an in-memory API server, for tests |
 //!
 //! Layer: 3

@@ -37,7 +37,6 @@ pub const NAMESPACE_DELETION_GRACE_PERIOD: Span = Span::secs(5);
 /// Source: kubernetes/kubernetes:pkg/controller/namespace/namespace_controller.go.
 const RETRY_MAX: Span = Span::secs(60);
 
-/// The namespace controller.
 #[derive(Clone, Debug)]
 pub struct NamespaceController;
 

@@ -1,5 +1,5 @@
-//! Shared logic of the workload controllers: adoption and release as sync steps, the results of pod
-//! creations and deletions, and the owners that a pod change concerns.
+//! Helpers shared by the workload controllers: adopting and releasing objects, recording pod creations and
+//! deletions, and finding the owners affected by a pod change.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/controller_ref_manager.go, controller_utils.go
 //! (`RealPodControl`).
@@ -160,7 +160,7 @@ pub fn affected_owners<O: Cached>(
             && old.metadata.owner_references == pod.metadata.owner_references
     };
     if !pod.metadata.is_terminating() && !old.is_some_and(is_unchanged) {
-        let candidates = view.caches.selecting::<O>(&pod.metadata);
+        let candidates = view.caches.objects_selecting::<O>(&pod.metadata);
         keys.extend(
             candidates.filter(|owner| !selector(owner).is_empty()).map(|owner| owner.key()),
         );

@@ -23,9 +23,9 @@ pub(super) fn per_pod_labels(labels: &Labels) -> Labels {
 
 /// A label selector for pods.
 pub trait PodSelector {
-    /// Whether it selects a pod with these labels.
+    /// Whether the selector matches these labels.
     fn selects(&self, labels: &Labels) -> bool;
-    /// Whether it depends on the label `key`.
+    /// Whether the selector refers to the label `key`.
     fn names(&self, key: &str) -> bool;
     /// The labels and expressions that every match satisfies, for index lookups.
     #[doc(hidden)]
@@ -97,7 +97,7 @@ fn counted_fields(pod: &Arc<Pod>) -> Option<CountedFields<'_>> {
 }
 
 impl PodCounts {
-    /// The active pods of a controller object.
+    /// The active pod counts for a controller UID.
     pub fn of(&self, controller: Uid) -> &[PodGroupCounts] {
         self.groups.get(&controller).map_or(&[], Vec::as_slice)
     }

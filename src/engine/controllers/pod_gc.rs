@@ -5,7 +5,7 @@
 //! unscheduled terminating pods. Each pod is marked Failed, so that its controller can count it, and then
 //! force-deleted.
 //!
-//! Soft state: since when each node has been missing.
+//! Soft state: when each node was first found missing.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podgc/gc_controller.go.
 
@@ -33,7 +33,6 @@ pub const QUARANTINE_TIME: Span = Span::secs(40);
 /// Reason of the condition DisruptionTarget.
 const DELETION_BY_POD_GC: Str = arcstr::literal!("DeletionByPodGC");
 
-/// The pod garbage collector.
 #[derive(Clone, Debug, Default)]
 pub struct PodGarbageCollector {
     missing_since: OrderedMap<Str, Time>,

@@ -36,7 +36,7 @@ pub fn operator_container(object: &Object) -> Option<&Container> {
     containers.find(|container| repository(&container.image).ends_with("prometheus-operator"))
 }
 
-/// The controller of Prometheus and Alertmanager objects.
+/// Reconciles Prometheus and Alertmanager resources.
 #[derive(Clone, Debug, Default)]
 pub struct PrometheusOperator {
     ready_operators: OrderedSet<ObjectKey>,

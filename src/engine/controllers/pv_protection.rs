@@ -15,12 +15,10 @@ use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
 
-/// The PV protection controller.
 #[derive(Clone, Debug)]
 pub struct PvProtectionController;
 
 impl Controller for PvProtectionController {
-    /// A volume.
     type Key = ObjectKey;
     type Progress = ();
 

@@ -17,12 +17,10 @@ use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandl
 use super::informers::InformerEvent;
 use super::pods_by_pvc::claim_keys;
 
-/// The PVC protection controller.
 #[derive(Clone, Debug)]
 pub struct PvcProtectionController;
 
 impl Controller for PvcProtectionController {
-    /// A claim.
     type Key = ObjectKey;
     type Progress = ();
 

@@ -1,4 +1,4 @@
-//! Display formats of work queue keys that are more than an object name.
+//! `Display` implementations for controller-specific work queue keys.
 
 use std::fmt::{Display, Formatter, Result};
 

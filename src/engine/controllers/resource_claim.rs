@@ -28,7 +28,6 @@ pub use crate::aliases::controllers_resource_claim::*;
 /// The maximum length of a name before its five-character random suffix.
 const MAX_NAME_PREFIX: usize = 57;
 
-/// The resource claim controller.
 #[derive(Clone, Debug)]
 pub struct ResourceClaimController;
 

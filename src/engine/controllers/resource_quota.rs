@@ -17,12 +17,10 @@ use super::config::Config;
 use super::controller_trait::{Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
 
-/// The quota controller.
 #[derive(Clone, Debug)]
 pub struct ResourceQuotaController;
 
 impl Controller for ResourceQuotaController {
-    /// A quota.
     type Key = ObjectKey;
     type Progress = ();
 

@@ -1,5 +1,5 @@
-//! Root CA publisher: keeps the ConfigMap `kube-root-ca.crt` in every namespace, with which pods
-//! verify the API server.
+//! Root CA publisher: maintains the `kube-root-ca.crt` ConfigMap in every namespace. Pods use it to verify
+//! the API server.
 //!
 //! Soft state: none.
 //!
@@ -17,19 +17,18 @@ use super::informers::InformerEvent;
 /// Source: same file, `RootCACertConfigMapName`.
 pub const ROOT_CA: Str = arcstr::literal!("kube-root-ca.crt");
 
-/// The ConfigMap of a namespace.
+/// Builds the root CA ConfigMap for a namespace.
 pub fn root_ca(namespace: &Str) -> ConfigMap {
     let metadata = ObjectMeta::named(namespace.clone(), ROOT_CA);
     let data = Labels::from_iter([("ca.crt", "-----BEGIN CERTIFICATE-----")]);
     ConfigMap { metadata, data, ..ConfigMap::default() }
 }
 
-/// The root CA publisher.
 #[derive(Clone, Debug)]
 pub struct RootCaPublisher;
 
 impl Controller for RootCaPublisher {
-    /// A namespace.
+    /// The key of a Namespace.
     type Key = ObjectKey;
     type Progress = ();
 

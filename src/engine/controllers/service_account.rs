@@ -60,12 +60,11 @@ pub const SYSTEM_ACCOUNTS: &[&str] = &[
     "validatingadmissionpolicy-status-controller",
 ];
 
-/// The ServiceAccount controller.
 #[derive(Clone, Debug)]
 pub struct ServiceAccountController;
 
 impl Controller for ServiceAccountController {
-    /// A namespace.
+    /// The key of a Namespace.
     type Key = ObjectKey;
     type Progress = ();
 

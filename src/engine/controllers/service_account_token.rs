@@ -20,12 +20,9 @@ use super::controller_trait::{
 use super::informers::InformerEvent;
 
 const TOKEN_SECRET_TYPE: &str = "kubernetes.io/service-account-token";
-/// The annotation that names the account.
-const ACCOUNT: &str = "kubernetes.io/service-account.name";
-/// The annotation that holds the account's UID.
-const ACCOUNT_UID: &str = "kubernetes.io/service-account.uid";
+const ACCOUNT_NAME_ANNOTATION: &str = "kubernetes.io/service-account.name";
+const ACCOUNT_UID_ANNOTATION: &str = "kubernetes.io/service-account.uid";
 
-/// The tokens controller.
 #[derive(Clone, Debug)]
 pub(super) struct ServiceAccountTokenController;
 
@@ -36,10 +33,13 @@ pub(super) enum TokenSyncPhase {
     WriteSecret,
 }
 
-/// The account whose token a Secret holds.
+/// The key of the ServiceAccount that a token Secret belongs to.
 pub(super) fn token_account_key(secret: &Secret) -> Option<ObjectKey> {
-    let name =
-        secret.metadata.annotations.get(ACCOUNT).filter(|_| secret.kind == TOKEN_SECRET_TYPE)?;
+    let name = secret
+        .metadata
+        .annotations
+        .get(ACCOUNT_NAME_ANNOTATION)
+        .filter(|_| secret.kind == TOKEN_SECRET_TYPE)?;
     Some(ObjectKey::new(secret.metadata.namespace.clone(), name.clone()))
 }
 
@@ -47,7 +47,7 @@ pub(super) fn token_account_key(secret: &Secret) -> Option<ObjectKey> {
 ///
 /// Source: `TokensController.getServiceAccount`.
 fn matches_account_uid(secret: &Secret, account: &ServiceAccount) -> bool {
-    let uid = secret.metadata.annotations.get(ACCOUNT_UID).filter(|uid| !uid.is_empty());
+    let uid = secret.metadata.annotations.get(ACCOUNT_UID_ANNOTATION).filter(|uid| !uid.is_empty());
     uid.is_none_or(|uid| *uid == account.metadata.uid.to_string())
 }
 
@@ -60,11 +60,11 @@ fn with_token_data(secret: &Secret, account: &ServiceAccount) -> Option<Secret> 
         ("token", arcstr::format!("token-of-{}", account.metadata.name)),
     ];
     let is_complete = values.iter().all(|(key, _)| secret.data.get(key).is_some());
-    if is_complete && secret.metadata.annotations.get(ACCOUNT_UID).is_some() {
+    if is_complete && secret.metadata.annotations.get(ACCOUNT_UID_ANNOTATION).is_some() {
         return None;
     }
     let mut secret = secret.clone();
-    secret.metadata.annotations = secret.metadata.annotations.with(ACCOUNT_UID, uid);
+    secret.metadata.annotations = secret.metadata.annotations.with(ACCOUNT_UID_ANNOTATION, uid);
     for (key, value) in values.into_iter().filter(|(key, _)| secret.data.get(key).is_none()) {
         secret.string_data = secret.string_data.with(key, value);
     }
@@ -93,7 +93,7 @@ impl ServiceAccountTokenController {
 }
 
 impl Controller for ServiceAccountTokenController {
-    /// A Secret.
+    /// The key of a Secret.
     type Key = ObjectKey;
     type Progress = TokenSyncPhase;
 
@@ -116,7 +116,7 @@ impl Controller for ServiceAccountTokenController {
                 queue.add(change.key());
             }
         } else if change.kind() == Kind::ServiceAccount {
-            let secrets = view.caches.tokens_of(change.key());
+            let secrets = view.caches.token_secrets(change.key());
             secrets.for_each(|secret| queue.add(secret.metadata.key()));
         }
     }
@@ -184,20 +184,20 @@ mod tests {
 
     fn create_token_secret(harness: &mut Harness) {
         let mut metadata = ObjectMeta::named("default", "token");
-        metadata.annotations = Labels::from_iter([(ACCOUNT, "robot")]);
+        metadata.annotations = Labels::from_iter([(ACCOUNT_NAME_ANNOTATION, "robot")]);
         harness.create(Secret { metadata, kind: TOKEN_SECRET_TYPE.into(), ..Secret::default() });
         harness.run_until_idle();
     }
 
     #[test]
-    fn a_secret_gets_the_token_of_its_account() {
+    fn token_secret_is_populated() {
         let mut harness = Harness::with_controller::<ServiceAccountTokenController>();
         harness.create(ServiceAccount { metadata: ObjectMeta::named("default", "robot") });
         harness.run_until_idle();
         create_token_secret(&mut harness);
         let secret = harness.get::<Secret>(&key("token")).expect("it stays");
-        let has = |key| secret.data.get(key).or(secret.string_data.get(key)).is_some();
-        assert!(has("token") && has("ca.crt") && has("namespace"));
+        let has_key = |key| secret.data.get(key).or(secret.string_data.get(key)).is_some();
+        assert!(has_key("token") && has_key("ca.crt") && has_key("namespace"));
     }
 
     #[test]

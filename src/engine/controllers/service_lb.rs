@@ -31,7 +31,6 @@ pub use crate::aliases::controllers_service_lb::*;
 /// Source: kubernetes/cloud-provider:service/helpers/helper.go `LoadBalancerCleanupFinalizer`.
 const FINALIZER: Str = arcstr::literal!("service.kubernetes.io/load-balancer-cleanup");
 
-/// The service controller.
 #[derive(Clone, Debug, Default)]
 pub struct ServiceLbController {
     requested_at: OrderedMap<ObjectKey, Time>,
@@ -66,7 +65,8 @@ impl Controller for ServiceLbController {
         ServiceLbController::default()
     }
 
-    /// Source: kubernetes/cloud-provider:service/helpers/helper.go `PatchService`, for its finalizer, too.
+    /// Source: kubernetes/cloud-provider:service/helpers/helper.go `PatchService`, which also patches the
+    /// finalizer.
     fn spelled(_call: &ApiCall) -> Option<Spelling> {
         Some(("patch", "status"))
     }

@@ -51,7 +51,6 @@ const TAINT_MANAGER_EVICTION: Str = arcstr::literal!("TaintManagerEviction");
 const DELETION_BY_TAINT_MANAGER: Str = arcstr::literal!("DeletionByTaintManager");
 const DELETING: Str = arcstr::literal!("Taint manager: deleting due to NoExecute taint");
 
-/// The taint eviction controller.
 #[derive(Clone, Debug, Default)]
 pub struct TaintEvictionController {
     evictions: OrderedMap<ObjectKey, TaintEvictionState>,
@@ -283,7 +282,7 @@ impl TaintEvictionController {
             Some(TaintEvictionState::Scheduled(timer)) => Some(*timer),
             // An eviction in progress is neither cancelled nor restarted.
             Some(TaintEvictionState::Due | TaintEvictionState::Deleting) => return,
-            // Another taint that is not tolerated deletes the pod once more.
+            // A new untolerated taint triggers another deletion.
             Some(TaintEvictionState::Deleted) if matches!(tolerated, TolerationTime::For(_)) => {
                 return;
             }
@@ -336,7 +335,7 @@ fn same_node_and_tolerations(old: &Pod, new: &Pod) -> bool {
 pub enum EvictionEvent {
     /// The pod is about to be deleted.
     Marked,
-    /// A timer was stopped.
+    /// A pending eviction was cancelled.
     Cancelled,
 }
 
@@ -347,11 +346,11 @@ impl EvictionEvent {
     /// `emitPodDeletionEvent` `emitCancelPodDeletionEvent`.
     pub fn about(self, pod: &ObjectKey) -> PendingEvent {
         let ObjectKey { namespace, name } = pod.clone();
-        let about = ObjectReference { kind: Kind::Pod, namespace, name, uid: Uid::default() };
+        let involved = ObjectReference { kind: Kind::Pod, namespace, name, uid: Uid::default() };
         let prefix = match self {
             EvictionEvent::Marked => "Marking for deletion Pod",
             EvictionEvent::Cancelled => "Cancelling deletion of Pod",
         };
-        PendingEvent::normal(about, TAINT_MANAGER_EVICTION, format!("{prefix} {pod}"))
+        PendingEvent::normal(involved, TAINT_MANAGER_EVICTION, format!("{prefix} {pod}"))
     }
 }

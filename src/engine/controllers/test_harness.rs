@@ -157,7 +157,7 @@ impl Harness {
         self.events.iter().map(|event| format!("{}: {}", event.reason, event.message)).collect()
     }
 
-    /// The verbs and kinds of all writes since the last time.
+    /// Takes the recorded writes, each formatted as verb and kind.
     pub(super) fn take_writes(&mut self) -> Vec<String> {
         let writes = std::mem::take(&mut self.writes);
         writes.iter().map(|call| format!("{} {}", call.verb(), call.kind())).collect()

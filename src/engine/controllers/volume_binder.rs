@@ -1,5 +1,4 @@
-//! PersistentVolume binder: binds claims and volumes one to one and permanently, and maintains each
-//! volume's phase.
+//! PersistentVolume binder: permanently binds each claim to one volume, and maintains each volume's phase.
 //!
 //! A claim is bound to the smallest matching volume. If there is none, the provisioner of its StorageClass is
 //! asked to create one. `WaitForFirstConsumer` claims are left to the scheduler.

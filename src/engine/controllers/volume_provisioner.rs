@@ -1,4 +1,4 @@
-//! External provisioner: provisions volumes for claims and deletes them again.
+//! External provisioner: creates volumes for claims and deletes released volumes.
 //!
 //! It simulates the provisioner that a StorageClass names. Creating and deleting a volume take time.
 //!
@@ -54,7 +54,7 @@ const CSI_BACKOFF: (Span, Span) = (Span::secs(1), Span::mins(5));
 /// `NewProvisionController`.
 const LOCAL_PATH_BACKOFF: (Span, Span) = (Span::secs(15), Span::secs(1000));
 
-/// The file system on a new disk whose class names none.
+/// The file system used when the StorageClass does not specify one.
 ///
 /// Simplified: the AWS default is used for all disk drivers.
 /// Source: kubernetes-sigs/aws-ebs-csi-driver:charts/aws-ebs-csi-driver/templates/controller.yaml
@@ -68,7 +68,7 @@ const FINALIZER: Str = arcstr::literal!("external-provisioner.volume.kubernetes.
 const SINGLE_NODE_DRIVERS: [&str; 3] =
     ["disk.csi.azure.com", "ebs.csi.aws.com", "pd.csi.storage.gke.io"];
 
-/// The provisioner of all drivers.
+/// Simulates the external provisioners of all drivers.
 #[derive(Clone, Debug, Default)]
 pub struct VolumeProvisioner {
     started_at: OrderedMap<Uid, Time>,

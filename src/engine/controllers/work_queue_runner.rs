@@ -27,7 +27,7 @@ pub use crate::aliases::controllers_runner::*;
 
 /// The base processing time of a sync.
 ///
-/// Simplified: one typical time for all controllers.
+/// Simplified: all controllers use the same typical value.
 #[doc(hidden)]
 pub const SYNC_TIME: Span = Span::millis(1);
 
@@ -40,7 +40,6 @@ fn sync_time<C: Controller>(controller: &C, view: &ControllerView<'_>, key: &C::
 /// An entry in the list of controllers.
 #[derive(Clone, Copy, Debug)]
 pub struct ControllerEntry {
-    /// The controller's name.
     pub name: &'static str,
     /// The service account in `kube-system`. If empty, the manager's identity is used.
     pub account: &'static str,
@@ -53,7 +52,7 @@ pub trait DynRunner: Send + Sync {
     /// Clones the runner with all its state.
     fn boxed(&self) -> Box<dyn DynRunner>;
     fn name(&self) -> &'static str;
-    /// The `source.component` of its Events.
+    /// The `source.component` of the controller's Events.
     fn event_source(&self) -> &'static str;
     /// The interval between periodic ticks, if any.
     fn period(&self, config: &Config) -> Option<Span>;
@@ -108,9 +107,9 @@ impl Clone for Box<dyn DynRunner> {
 /// A snapshot of a controller's work queue, for observers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct QueueStatus {
-    /// Keys that wait for a worker, the next one first.
+    /// The keys waiting for a worker, in queue order.
     pub waiting: Vec<String>,
-    /// Keys that are being worked on.
+    /// The keys being processed.
     pub working: Vec<String>,
     /// Delayed keys with their due times, earliest first.
     pub delayed: Vec<(SimTime, String)>,

@@ -17,7 +17,7 @@ pub(super) struct MemberClock {
     reading: SimTime,
     /// In parts per million of the nominal rate.
     rate: u32,
-    /// How far the wall clock was set ahead of the monotonic one. Unit: milliseconds.
+    /// The wall clock's offset from the monotonic clock, in milliseconds.
     wall_ahead_ms: i64,
 }
 

@@ -16,7 +16,7 @@ pub struct EtcdConfig {
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `NewConfig`, `TickMs`.
     pub heartbeat_interval: Span,
-    /// How long a follower waits for its leader. Default: 1 s, ten ticks.
+    /// How long a follower waits without a heartbeat before starting an election. Default: 1 s (ten ticks).
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `NewConfig`, `ElectionMs`.
     pub election_timeout: Span,
@@ -40,15 +40,15 @@ pub struct EtcdConfig {
     ///
     /// Source: etcd-io/etcd:server/etcdserver/read/read.go, `readIndexRetryTime`.
     pub read_index_retry: Span,
-    /// How many entries are applied between two snapshots on the disk. Default: 10,000.
+    /// The number of applied entries between on-disk snapshots. Default: 10,000.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `DefaultSnapshotCount` (3.6).
     pub snapshot_count: u64,
-    /// How many entries stay in the log behind a snapshot for slow followers. Default: 5,000.
+    /// The number of log entries kept after compaction, so that slow followers can catch up. Default: 5,000.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `DefaultSnapshotCatchUpEntries`.
     pub snapshot_catch_up_entries: u64,
-    /// How far committed entries may run ahead of applied ones. Default: 5,000.
+    /// The maximum gap between the commit index and the applied index. Default: 5,000.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/v3_server.go, `maxGapBetweenApplyAndCommitIndex`.
     pub apply_gap_max: u64,
@@ -61,7 +61,7 @@ pub struct EtcdConfig {
     ///
     /// Source: etcd.io/docs, "What does the etcd warning about slow fdatasync mean"; measured.
     pub fsync: Dist,
-    /// Quota and leases.
+    /// The storage quota and lease settings.
     pub store: StoreConfig,
     /// Limits on requests.
     pub limits: RequestLimits,
@@ -170,13 +170,12 @@ impl EtcdConfig {
         }
     }
 
-    /// The options of the member's Raft node.
     pub(super) fn raft_options(&self) -> raft::Options {
         let trusts_clock = self.bug == Some(EtcdBug::LeaseReads);
         let read_only = if trusts_clock { ReadOnly::Lease } else { self.raft.read_only };
         let range = self.raft.election_timeout;
         raft::Options {
-            // A read lease counts single ticks, which a deadline timer skips.
+            // Lease-based reads count individual ticks, which the deadline timer skips.
             read_only: if range.is_some() { ReadOnly::Safe } else { read_only },
             max_election_tick: range.map(|range| fine_ticks(range.longest)),
             election_timer: self.raft.election_timer,

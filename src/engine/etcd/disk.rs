@@ -17,7 +17,6 @@ use crate::wire::etcd::{Command, Image, PeerMessage};
 
 pub(super) type RaftStorage = Storage<Arc<Command>, Image>;
 
-/// A member's disk.
 #[derive(Debug, Clone)]
 pub struct MemberDisk {
     log: RaftStorage,
@@ -54,7 +53,7 @@ pub(super) struct CompletedFsync {
 }
 
 impl MemberDisk {
-    /// An empty disk of a member of a cluster of `voters`.
+    /// Creates an empty disk for a cluster with these `voters`.
     pub(super) fn new(voters: VoterSet, fsync: Dist) -> Self {
         let log = Storage::new(voters);
         MemberDisk {
@@ -67,7 +66,7 @@ impl MemberDisk {
         }
     }
 
-    /// The write-ahead log as it is on the disk.
+    /// The persisted write-ahead log.
     pub fn log(&self) -> &Storage<Arc<Command>, Image> {
         &self.log
     }
@@ -96,7 +95,7 @@ impl MemberDisk {
         self.lost = true;
     }
 
-    /// Whether the data directory is gone.
+    /// Whether the data directory was lost.
     pub fn is_lost(&self) -> bool {
         self.lost
     }

@@ -16,7 +16,7 @@ use crate::wire::etcd::{EtcdError, LeaseId, NO_LEASE};
 /// Source: etcd-io/etcd:server/lease/lessor.go, `MaxLeaseTTL`.
 pub const MAX_LEASE_TTL: i64 = 9_000_000_000;
 
-/// How many leases a leader revokes at most per second.
+/// The maximum number of lease revocations per second.
 ///
 /// Source: etcd-io/etcd:server/lease/lessor.go, `defaultLeaseRevokeRate`.
 pub const LEASE_REVOKE_RATE: usize = 1000;
@@ -59,7 +59,7 @@ impl Lease {
     }
 }
 
-/// All leases of a member.
+/// Manages a member's leases.
 #[derive(Debug, Clone)]
 pub struct Lessor {
     min_ttl: i64,
@@ -144,8 +144,7 @@ impl Lessor {
 
     /// Removes a lease.
     ///
-    /// # Errors
-    /// There is no such lease.
+    /// Errors: the lease does not exist.
     pub(super) fn revoke(&mut self, id: LeaseId) -> Result<(), EtcdError> {
         let lease = self.leases.remove(&id).ok_or(EtcdError::LeaseNotFound)?;
         if let Some(at) = lease.check_at {

@@ -58,9 +58,9 @@ use pending_requests::PendingRequests;
 use process_exit::MemberExitReason;
 use watch_streams::{LeaderMonitor, send_watch_responses};
 
-/// The randomised election time-outs.
+/// Randomness for election timeouts.
 const ELECTION: Purpose = Purpose::named("etcd.election");
-/// The durations of fsyncs.
+/// Randomness for fsync durations.
 const FSYNC: Purpose = Purpose::named("etcd.fsync");
 /// The phase offset of a member's ticks.
 const PHASE: Purpose = Purpose::named("etcd.phase");
@@ -105,7 +105,7 @@ pub struct Member {
     transferee: Option<NodeId>,
     faults: HostFaults,
     delayed: DelayedMessages,
-    /// The member as it was when its data directory was copied.
+    /// The member's state when its data directory was copied.
     old_disk: Option<Box<Member>>,
     bugs: BugState,
 }
@@ -285,8 +285,7 @@ impl Member {
     /// A starting member first publishes its attributes, which needs a leader and a quorum. Clients wait
     /// until then, without a timeout.
     /// Simplified: uses a ReadIndex request where etcd writes its name and addresses.
-    /// Source: etcd-io/etcd:server/embed/serve.go, `start_serving`; server/etcdserver/server.go,
-    /// `publishV3`.
+    /// Source: etcd-io/etcd:server/embed/serve.go, `serve`; server/etcdserver/server.go, `publishV3`.
     fn start_serving(&mut self, cx: &mut Cx<'_>) {
         for (from, message) in self.startup_queue.take().unwrap_or_default() {
             self.dispatch(cx, from, message);

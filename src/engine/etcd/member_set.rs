@@ -33,7 +33,6 @@ pub struct MemberSet {
 }
 
 impl MemberSet {
-    /// The members of a new cluster.
     pub fn new(members: Vec<Member>) -> Self {
         let may_diverge = members.iter().any(|member| member.config().bug.is_some());
         let share = members.len() > 1 && !may_diverge;
@@ -255,13 +254,13 @@ impl MemberSet {
         if !compacted && self.versions.cached_count() <= MAX_SHARED_LAG {
             return;
         }
-        let floor = self.members[index].store().compacted();
+        let compact_revision = self.members[index].store().compacted();
         let first = self.versions.first_cached();
         let before = if compacted { self.versions.take_pre_compaction_copy() } else { None };
         let versions = before.unwrap_or_else(|| self.versions.clone());
         for other in 0..self.members.len() {
             let store = self.members[other].store();
-            let reads = compacted && store.revision() < floor;
+            let reads = compacted && store.revision() < compact_revision;
             let behind = !compacted && Some(store.applied()) == first;
             if self.shares_versions(other) && (reads || behind) {
                 *self.members[other].store_mut().versions_mut() = versions.clone();

@@ -1,14 +1,14 @@
 //! etcd: the replicated store behind the API server.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `config` | the settings, each default once |
+//! | `config` | the settings and their defaults |
 //! | `timing` | the settings that take a range of durations |
-//! | `member` | the actor: Raft, disk, clients, each in a file of its own |
+//! | `member` | the member actor, with submodules for Raft, disk and client handling |
 //! | `member_set` | all members of a cluster and their shared data |
 //! | `disk` | durable state and write latency |
 //! | `clock` | the clocks of a member's machine |
-//! | `bugs` | the names of the bug switches |
+//! | `bugs` | the injectable bugs |
 //! | `store` | the multi-version store: revisions, ranges, transactions, compaction; pure and deterministic |
 //! | `lease` | leases and their expiry on the leader |
 //! | `watch` | this member's watchers, by key |

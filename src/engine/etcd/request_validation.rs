@@ -15,7 +15,7 @@ pub struct RequestLimits {
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `DefaultMaxTxnOps`.
     pub max_txn_ops: usize,
-    /// The largest request that may enter the log. Unit: bytes. Default: 1.5 MiB.
+    /// The maximum size of a proposal in bytes. Default: 1.5 MiB.
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `DefaultMaxRequestBytes`.
     pub max_request_bytes: usize,
@@ -45,7 +45,7 @@ impl RequestLimits {
                 self.check_txn(request, self.max_txn_ops)?;
                 // Each branch may modify a key only once. The branches are checked separately.
                 for branch in [&request.success, &request.failure] {
-                    // One operation alone cannot touch a key twice.
+                    // A single operation cannot modify a key twice.
                     if !matches!(branch.as_slice(), [] | [RequestOp::Put(_) | RequestOp::Range(_)])
                     {
                         check_intervals(branch)?;
@@ -117,7 +117,7 @@ fn check_put(request: &PutRequest) -> Result<(), EtcdError> {
 /// The keys put and the ranges deleted by a list of operations, including nested transactions.
 type WriteSet<'a> = (OrderedSet<&'a str>, Vec<&'a KeyRange>);
 
-/// Refuses a list that puts a key twice, or puts one that it also deletes. Deletions may overlap.
+/// Rejects operations that put a key twice, or both put and delete it. Deletions may overlap.
 ///
 /// As in etcd, unbounded deletes are ignored: their range end is `\0`, which sorts before every key. Source:
 /// etcd-io/etcd:server/etcdserver/api/v3rpc/key.go `checkIntervals`.
@@ -130,27 +130,27 @@ fn check_intervals(ops: &[RequestOp]) -> Result<WriteSet<'_>, EtcdError> {
             deleted.push(&request.range);
         }
     }
-    let mut written = OrderedSet::new();
+    let mut put_keys = OrderedSet::new();
     for op in ops {
         let RequestOp::Txn(nested) = op else { continue };
         let (then_puts, then_deletes) = check_intervals(&nested.success)?;
         let (else_puts, else_deletes) = check_intervals(&nested.failure)?;
         for key in &then_puts {
-            record_put(key, &mut written, &deleted)?;
+            record_put(key, &mut put_keys, &deleted)?;
         }
-        // Only one of the two branches happens, so they may put the same key.
+        // Only one branch executes, so both may put the same key.
         for key in else_puts.difference(&then_puts) {
-            record_put(key, &mut written, &deleted)?;
+            record_put(key, &mut put_keys, &deleted)?;
         }
         deleted.extend(then_deletes);
         deleted.extend(else_deletes);
     }
     for op in ops {
         if let RequestOp::Put(request) = op {
-            record_put(&request.key, &mut written, &deleted)?;
+            record_put(&request.key, &mut put_keys, &deleted)?;
         }
     }
-    Ok((written, deleted))
+    Ok((put_keys, deleted))
 }
 
 fn is_unbounded(range: &KeyRange) -> bool {
@@ -164,10 +164,10 @@ fn is_unbounded(range: &KeyRange) -> bool {
 /// Fails if another operation already puts or deletes the key.
 fn record_put<'a>(
     key: &'a str,
-    written: &mut OrderedSet<&'a str>,
+    put_keys: &mut OrderedSet<&'a str>,
     deleted: &[&KeyRange],
 ) -> Result<(), EtcdError> {
-    if deleted.iter().any(|range| range.contains(key)) || !written.insert(key) {
+    if deleted.iter().any(|range| range.contains(key)) || !put_keys.insert(key) {
         return Err(EtcdError::DuplicateKey);
     }
     Ok(())
@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_may_not_be_written_and_deleted() {
+    fn put_and_delete_of_the_same_key_is_rejected() {
         let duplicate = Err(EtcdError::DuplicateKey);
         assert_eq!(check(vec![put("k1"), delete(KeyRange::prefix("k"))]), duplicate);
         assert_eq!(check(vec![put("k1"), delete(KeyRange::until("a", "k1"))]), Ok(()));

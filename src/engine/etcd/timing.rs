@@ -1,18 +1,18 @@
-//! The settings that take a range of durations: the election time-out and the time of an fsync.
+//! Settings that accept a duration range: the election timeout and the fsync latency.
 
 use crate::kernel::{Dist, Span};
 use crate::raft::ElectionTimer;
 use crate::wire::setting_definition::SettingValue;
 
-/// The length of a Raft tick where the election time-out is a [`TimeoutRange`].
+/// The Raft tick interval when the election timeout is a [`TimeoutRange`].
 pub(super) const FINE_TICK: Span = Span::micros(1);
 
-/// The longest election time-out. Source: etcd-io/etcd:server/embed/config.go, `maxElectionMs`.
+/// Source: etcd-io/etcd:server/embed/config.go, `maxElectionMs`.
 const MAX_ELECTION_TIMEOUT: Span = Span::secs(50);
 
 /// A uniform range of election timeouts, as in the Raft paper.
 ///
-/// The heartbeat interval is half of the shortest. Source: Raft paper 9.3.
+/// The heartbeat interval is half the minimum timeout. Source: Raft paper 9.3.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct TimeoutRange {
     pub(super) shortest: Span,

@@ -69,7 +69,7 @@ impl<A> Watcher<A> {
     }
 }
 
-/// One client's stream of watchers.
+/// The watchers on one client's stream.
 #[derive(Debug, Clone, Default)]
 struct EtcdWatchStream {
     watchers: OrderedMap<WatchId, WatcherIndex>,
@@ -85,7 +85,7 @@ pub struct WatchHub<A> {
     free: Vec<WatcherIndex>,
     streams: OrderedMap<A, EtcdWatchStream>,
     /// Watchers of one key, in order of creation.
-    singles: FixedMap<Key, Vec<WatcherIndex>>,
+    key_watchers: FixedMap<Key, Vec<WatcherIndex>>,
     /// Watchers of a key prefix.
     prefixes: OrderedMap<Key, Vec<WatcherIndex>>,
     /// Whether any watched prefix is a prefix of another.
@@ -102,7 +102,7 @@ impl<A> Default for WatchHub<A> {
             watchers: Vec::new(),
             free: Vec::new(),
             streams: OrderedMap::new(),
-            singles: FixedMap::default(),
+            key_watchers: FixedMap::default(),
             prefixes: OrderedMap::new(),
             nested: false,
             ranges: Vec::new(),
@@ -163,8 +163,8 @@ impl<A: Copy + Ord> WatchHub<A> {
         vec![(client, Arc::new(response))]
     }
 
-    /// Refuses a watcher that requires a leader.
-    pub(super) fn refuse_without_leader(
+    /// Rejects a watch that requires a leader.
+    pub(super) fn reject_without_leader(
         &mut self,
         store: &MvccStore,
         client: A,
@@ -245,9 +245,9 @@ impl<A: Copy + Ord> WatchHub<A> {
             return Vec::new();
         }
         let mut touched: Vec<WatcherIndex> = Vec::new();
-        let WatchHub { watchers, singles, prefixes, nested, ranges, .. } = self;
+        let WatchHub { watchers, key_watchers, prefixes, nested, ranges, .. } = self;
         for event in events {
-            let by_key = singles.get(&event.kv.key).into_iter();
+            let by_key = key_watchers.get(&event.kv.key).into_iter();
             let by_prefix = matching_prefixes(prefixes, &event.kv.key, *nested);
             let by_range = ranges.iter().filter(|(range, _)| range.contains(&event.kv.key));
             let by_range = by_prefix.chain(by_range.map(|(_, indexes)| indexes));
@@ -374,7 +374,7 @@ impl<A: Copy + Ord> WatchHub<A> {
         };
         self.streams.entry(client).or_default().watchers.insert(id, index);
         if range.is_single() {
-            self.singles.entry_or_insert_with(range.key, Vec::new).push(index);
+            self.key_watchers.entry_or_insert_with(range.key, Vec::new).push(index);
         } else if range.end == RangeEnd::Prefix {
             self.prefixes.entry(range.key).or_default().push(index);
             self.nested = has_nested_prefixes(&self.prefixes);
@@ -394,12 +394,12 @@ impl<A: Copy + Ord> WatchHub<A> {
         }
         let range = &watcher.request.range;
         if range.is_single() {
-            let remaining = self.singles.get_mut(&range.key).map(|indexes| {
+            let remaining = self.key_watchers.get_mut(&range.key).map(|indexes| {
                 indexes.retain(|other| *other != index);
                 indexes.len()
             });
             if remaining == Some(0) {
-                self.singles.remove(&range.key);
+                self.key_watchers.remove(&range.key);
             }
         } else if range.end == RangeEnd::Prefix {
             if let Some(indexes) = self.prefixes.get_mut(&range.key) {

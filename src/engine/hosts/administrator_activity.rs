@@ -9,7 +9,6 @@ use crate::wire::manual_deployment_messages::Address;
 pub struct AdminActivity {
     /// When the administrator wakes up, or `None` if awake.
     pub asleep_until: Option<SimTime>,
-    /// The current task.
     pub doing: Option<CurrentAdminTask>,
     /// The number of queued tasks.
     pub waiting: usize,
@@ -42,7 +41,6 @@ pub struct MachineObservation {
 /// A row of a machine's address table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AddressTableRow {
-    /// The service name.
     pub service: Str,
     /// The recorded address.
     pub said: Address,

@@ -19,7 +19,7 @@ use super::{DockerHost, ManualContainer, report_action};
 
 /// Each Docker container is modelled as a single-container pod.
 const SOLE_CONTAINER: ContainerIndex = ContainerIndex(0);
-/// The port that every service has.
+/// The port of every service.
 const PORT: i32 = 80;
 
 /// A Docker engine. Its containers persist across a power loss, but are stopped afterwards.

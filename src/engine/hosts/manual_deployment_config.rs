@@ -16,7 +16,7 @@ pub struct ManualDeployment {
     pub task_takes: Span,
     /// The administrator's sleep periods, as sorted start and end offsets from the start of the run.
     pub asleep: Vec<(Span, Span)>,
-    /// The script on every machine, if there is one.
+    /// The restart script installed on every machine, if any.
     pub script: Option<RestartScript>,
 }
 
@@ -38,7 +38,7 @@ pub struct ManualContainer {
 /// A cron script on every machine that restarts the listed services' stopped containers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RestartScript {
-    /// How often it runs.
+    /// The interval between runs.
     pub every: Span,
     /// The services that the script restarts.
     pub starts: Vec<Str>,

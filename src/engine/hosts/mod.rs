@@ -4,12 +4,12 @@
 //! run`, and after it exits it stays down until the administrator restarts it. Machines, containers, links
 //! and clients are the same actors as in a Kubernetes run, so only the management differs.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `manual_deployment_config` | the containers to run and the administrator's schedule |
-//! | `docker` | the Docker engine of one machine, its network, its script |
-//! | `manual_repair_actor` | the administrator: inspects and repairs, sequentially and not at night |
-//! | `administrator_activity` | the administrator's activity and beliefs, for observers |
+//! | `docker` | one machine's Docker engine, name resolution and restart script |
+//! | `manual_repair_actor` | the administrator, who checks and repairs machines sequentially while awake |
+//! | `administrator_activity` | the administrator's current task and last observations |
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire

@@ -14,9 +14,9 @@ use super::compute_pod_phase::is_sidecar;
 /// The total resource requests of a pod.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AdmissionRequests {
-    /// Thousandths of a CPU.
+    /// In millicores.
     pub cpu_milli: i64,
-    /// Bytes.
+    /// In bytes.
     pub memory: i64,
     /// The number of pods; 1 for a single pod.
     pub pods: i64,
@@ -264,7 +264,7 @@ mod tests {
         let exists = Toleration { operator: "Exists".into(), ..Toleration::default() };
         tolerant.spec.tolerations = vec![exists].into();
         assert_eq!(reason(&tolerant, &tainted), Ok(()));
-        // Behind a feature gate that is off.
+        // The `Lt` operator is behind a disabled feature gate.
         let less = Toleration { key: "k".into(), operator: "Lt".into(), ..Toleration::default() };
         tolerant.spec.tolerations = vec![less].into();
         assert_eq!(reason(&tolerant, &tainted), Err("TaintToleration".into()));

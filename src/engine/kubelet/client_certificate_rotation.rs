@@ -69,7 +69,7 @@ impl WorkerContext {
         self.client.sign_as(user, Some(Arc::new(login)));
     }
 
-    /// Source: the same, `jitteryDuration`.
+    /// Source: certificate_manager.go, `jitteryDuration`.
     fn schedule_rotation(&mut self, cx: &mut Cx<'_>) {
         let Some((issued, end)) =
             self.certificate.validity.filter(|_| self.config.rotate_certificates)

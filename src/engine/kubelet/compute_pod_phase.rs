@@ -11,7 +11,7 @@ use super::restart_policy::restarts_after_exit;
 struct PhaseCounts {
     pending_init: u32,
     pending_sidecars: u32,
-    /// Init containers that have failed and are not started again.
+    /// Init containers that failed and will not be restarted.
     failed_init: u32,
     unknown: u32,
     running: u32,
@@ -100,7 +100,7 @@ impl PhaseCounts {
             self.running += 1;
             self.pending_sidecars += u32::from(*started != Some(true));
         } else if state.terminated.is_some() {
-            // A sidecar that has ended does not count.
+            // A terminated sidecar is not counted.
         } else if state.waiting.is_some() {
             if last_state.terminated.is_none() {
                 self.pending_sidecars += 1;

@@ -21,25 +21,25 @@ pub struct Config {
     pub node_status_update_frequency: Span,
     /// How often an unchanged status is posted. Default: 5 min, with 50 % jitter.
     pub node_status_report_frequency: Span,
-    /// How long the node's Lease lasts; it is renewed each quarter of this. Default: 40 s.
+    /// The node Lease duration. The renew interval is a quarter of it. Default: 40 s.
     pub node_lease_duration: Span,
-    /// Calls per second. Default: 50.
+    /// The API request rate limit, per second. Default: 50.
     pub kube_api_qps: u32,
     /// The burst limit for API calls. Default: 100.
     pub kube_api_burst: u32,
-    /// Events per second. Default: 50.
+    /// The event rate limit, per second. Default: 50.
     pub event_qps: u32,
     /// The burst limit for events. Default: 100.
     pub event_burst: u32,
-    /// One image at a time. Default: true.
+    /// Whether images are pulled one at a time. Default: true.
     pub serialize_image_pulls: bool,
     /// The maximum number of pods per node. Default: 110.
     pub max_pods: u32,
-    /// CPU kept for the system and for Kubernetes \[thousandths\]. Default: 0.
+    /// CPU reserved for the system and Kubernetes, in millicores. Default: 0.
     pub reserved_cpu_milli: u64,
-    /// Memory kept for the system and for Kubernetes \[bytes\]. Default: 0.
+    /// Memory reserved for the system and Kubernetes, in bytes. Default: 0.
     pub reserved_memory: u64,
-    /// Memory that must stay available, else pods are evicted \[bytes\]. Default: 100Mi.
+    /// The hard eviction threshold for available memory, in bytes. Default: 100Mi.
     pub eviction_hard_memory: u64,
     /// The soft eviction threshold for available memory \[bytes\]. Default: 0 (disabled).
     pub eviction_soft_memory: u64,
@@ -47,13 +47,13 @@ pub struct Config {
     pub eviction_soft_memory_grace: Span,
     /// The maximum pod grace period of a soft eviction. Default: 0.
     pub eviction_max_pod_grace_period: Span,
-    /// Part of the disk that must stay free of logs, layers and emptyDir [%]. Default: 10.
+    /// The hard eviction threshold for `nodefs.available` (logs, layers, emptyDir), in percent. Default: 10.
     pub eviction_hard_nodefs: u32,
-    /// Part of the disk that must stay free of images [%]. Default: 15.
+    /// The hard eviction threshold for `imagefs.available`, in percent. Default: 15.
     pub eviction_hard_imagefs: u32,
-    /// Part of the disk's inodes that must stay free [%]. Default: 5.
+    /// The hard eviction threshold for free inodes, in percent. Default: 5.
     pub eviction_hard_inodes: u32,
-    /// The share of PIDs that must stay free [%]. Default: 0 (disabled).
+    /// The hard eviction threshold for available PIDs, in percent. Default: 0 (disabled).
     pub eviction_hard_pids: u32,
     /// How long a condition such as MemoryPressure persists after the pressure ends. Default: 5 min.
     pub eviction_pressure_transition_period: Span,
@@ -71,22 +71,22 @@ pub struct Config {
     pub image_back_off_initial: Span,
     /// The maximum image pull backoff. Default: 5 min.
     pub image_back_off_max: Span,
-    /// How often unwritten pod statuses are tried again. Default: 10 s.
+    /// The retry interval for failed pod status writes. Default: 10 s.
     pub status_sync_period: Span,
     /// Feature gate ChangeContainerStatusOnKubeletRestart: whether a restarted kubelet treats containers with
     /// probes as not ready until they are probed. Default: false (since 1.35).
     pub change_container_status_on_restart: bool,
     /// Whether the node status lists its declared features. Default: true (since 1.36).
     pub node_declared_features: bool,
-    /// How long the runtime may be silent before the node is not ready. Default: 30 s.
+    /// How long the runtime may be unresponsive before the node becomes NotReady. Default: 30 s.
     pub runtime_grace: Span,
     /// Whether the client certificate is renewed before it expires. Default: true, as in kubeadm.
     pub rotate_certificates: bool,
     /// The lifetime of the first client certificate: the controller manager's `cluster-signing-duration`.
     /// Default: `None` (does not expire during a run).
     pub certificate_life: Option<Span>,
-    /// Kubelets of one cluster start within this time of each other. Default: 1 s.
-    /// Simplified: machines boot at different moments.
+    /// The maximum random startup delay of a kubelet. Default: 1 s.
+    /// Simplified: models differences in boot time.
     pub start_spread: Span,
 }
 
@@ -133,7 +133,7 @@ impl Default for Config {
 }
 
 impl Config {
-    /// How often the Lease is renewed: `nodeLeaseRenewIntervalFraction`, a quarter.
+    /// A quarter of the Lease duration (`nodeLeaseRenewIntervalFraction`).
     pub fn lease_renew_interval(&self) -> Span {
         self.node_lease_duration / 4
     }
@@ -165,7 +165,8 @@ impl Config {
             (well_known_constants::CPU, i128::from(self.reserved_cpu_milli) * 1_000_000),
             (
                 well_known_constants::MEMORY,
-                (i128::from(self.reserved_memory) + i128::from(self.eviction_hard_memory)) * NANO,
+                (i128::from(self.reserved_memory) + i128::from(self.eviction_hard_memory))
+                    * NANOS_PER_UNIT,
             ),
         ];
         for (name, nano) in reserved {
@@ -177,8 +178,7 @@ impl Config {
     }
 }
 
-/// Billionths in a unit.
-const NANO: i128 = 1_000_000_000;
+const NANOS_PER_UNIT: i128 = 1_000_000_000;
 
 /// The properties of a node.
 #[derive(Clone, Debug)]
@@ -190,14 +190,14 @@ pub struct NodeFacts {
     /// CPU, memory, pods and other resources.
     pub capacity: ResourceList,
     pub address: Str,
-    /// Addresses of its pods: `10.244.3.0/24`.
+    /// For example `10.244.3.0/24`.
     pub pod_cidr: Str,
     pub runtime: Slot,
-    /// Name and version of that runtime: `containerd://2.1.0`.
+    /// For example `containerd://2.1.0`.
     pub runtime_version: Str,
-    /// The version of its kubelet: `v1.37.0`.
+    /// For example `v1.37.0`.
     pub kubelet_version: Str,
-    /// The node as it was registered before the run began; none for a new machine.
+    /// The Node registered before the run began, or `None` for a new machine.
     pub known: Option<Arc<Node>>,
     /// Whether the machine runs a kubelet. Machines of a managed control plane do not.
     pub registers: bool,
@@ -209,9 +209,7 @@ pub struct NodeFacts {
     pub awaits_agent: bool,
 }
 
-/// The operating system in labels.
 const OS: Str = arcstr::literal!("linux");
-/// The CPU architecture in labels and node information.
 const ARCH: Str = arcstr::literal!("amd64");
 
 impl NodeFacts {
@@ -219,7 +217,7 @@ impl NodeFacts {
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_node_status.go `initialNode`.
     ///
-    /// `cpu_milli` \[thousandths\] and `memory` \[bytes\] are the machine's capacity; `config` gives the pod
+    /// `cpu_milli` (millicores) and `memory` (bytes) are the machine's capacity; `config` gives the pod
     /// limit.
     pub fn new(name: Str, (cpu_milli, memory): (i64, i64), runtime: Slot, config: &Config) -> Self {
         let labels = Labels::default()
@@ -301,12 +299,10 @@ impl NodeFacts {
     }
 }
 
-/// The source of most defaults.
-const DEFAULTS: &str = "kubernetes/kubernetes:pkg/kubelet/apis/config/v1beta1/defaults.go";
-/// The source of the eviction thresholds.
-const EVICTION: &str = "kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction";
-/// The source of the shutdown grace periods.
-const SHUTDOWN: &str = "kubernetes.io/docs/concepts/cluster-administration/node-shutdown";
+const DEFAULTS_SOURCE: &str = "kubernetes/kubernetes:pkg/kubelet/apis/config/v1beta1/defaults.go";
+const EVICTION_SOURCE: &str =
+    "kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction";
+const SHUTDOWN_SOURCE: &str = "kubernetes.io/docs/concepts/cluster-administration/node-shutdown";
 
 /// The settings that a scenario can override.
 pub const SETTINGS: &[Setting<Config>] = &[
@@ -316,15 +312,27 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "rotateCertificates",
         "kubernetes/kubernetes:cmd/kubeadm/app/componentconfigs/kubelet.go"
     ),
-    setting!(Config, node_status_update_frequency, "nodeStatusUpdateFrequency", DEFAULTS, "1s"),
-    setting!(Config, node_status_report_frequency, "nodeStatusReportFrequency", DEFAULTS, "1s"),
-    setting!(Config, node_lease_duration, "nodeLeaseDurationSeconds", DEFAULTS, "1s"),
-    setting!(Config, kube_api_qps, "kubeAPIQPS", DEFAULTS, "0"),
-    setting!(Config, kube_api_burst, "kubeAPIBurst", DEFAULTS, "1"),
-    setting!(Config, event_qps, "eventRecordQPS", DEFAULTS, "0"),
-    setting!(Config, event_burst, "eventBurst", DEFAULTS, "1"),
-    setting!(Config, serialize_image_pulls, "serializeImagePulls", DEFAULTS),
-    setting!(Config, max_pods, "maxPods", DEFAULTS, "1"),
+    setting!(
+        Config,
+        node_status_update_frequency,
+        "nodeStatusUpdateFrequency",
+        DEFAULTS_SOURCE,
+        "1s"
+    ),
+    setting!(
+        Config,
+        node_status_report_frequency,
+        "nodeStatusReportFrequency",
+        DEFAULTS_SOURCE,
+        "1s"
+    ),
+    setting!(Config, node_lease_duration, "nodeLeaseDurationSeconds", DEFAULTS_SOURCE, "1s"),
+    setting!(Config, kube_api_qps, "kubeAPIQPS", DEFAULTS_SOURCE, "0"),
+    setting!(Config, kube_api_burst, "kubeAPIBurst", DEFAULTS_SOURCE, "1"),
+    setting!(Config, event_qps, "eventRecordQPS", DEFAULTS_SOURCE, "0"),
+    setting!(Config, event_burst, "eventBurst", DEFAULTS_SOURCE, "1"),
+    setting!(Config, serialize_image_pulls, "serializeImagePulls", DEFAULTS_SOURCE),
+    setting!(Config, max_pods, "maxPods", DEFAULTS_SOURCE, "1"),
     setting!(
         Config,
         reserved_cpu_milli,
@@ -348,32 +356,38 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "kubernetes/kubernetes:pkg/kubelet/eviction/defaults_linux.go",
         "0"
     ),
-    setting!(Config, eviction_soft_memory, "evictionSoft.memory.available", EVICTION, "0"),
+    setting!(Config, eviction_soft_memory, "evictionSoft.memory.available", EVICTION_SOURCE, "0"),
     setting!(
         Config,
         eviction_soft_memory_grace,
         "evictionSoftGracePeriod.memory.available",
-        EVICTION,
+        EVICTION_SOURCE,
         "0s"
     ),
-    setting!(Config, eviction_max_pod_grace_period, "evictionMaxPodGracePeriod", EVICTION, "0s"),
-    setting!(Config, eviction_hard_nodefs, "evictionHard.nodefs.available", EVICTION, "0"),
-    setting!(Config, eviction_hard_imagefs, "evictionHard.imagefs.available", EVICTION, "0"),
-    setting!(Config, eviction_hard_inodes, "evictionHard.nodefs.inodesFree", EVICTION, "0"),
-    setting!(Config, eviction_hard_pids, "evictionHard.pid.available", EVICTION, "0"),
+    setting!(
+        Config,
+        eviction_max_pod_grace_period,
+        "evictionMaxPodGracePeriod",
+        EVICTION_SOURCE,
+        "0s"
+    ),
+    setting!(Config, eviction_hard_nodefs, "evictionHard.nodefs.available", EVICTION_SOURCE, "0"),
+    setting!(Config, eviction_hard_imagefs, "evictionHard.imagefs.available", EVICTION_SOURCE, "0"),
+    setting!(Config, eviction_hard_inodes, "evictionHard.nodefs.inodesFree", EVICTION_SOURCE, "0"),
+    setting!(Config, eviction_hard_pids, "evictionHard.pid.available", EVICTION_SOURCE, "0"),
     setting!(
         Config,
         eviction_pressure_transition_period,
         "evictionPressureTransitionPeriod",
-        EVICTION,
+        EVICTION_SOURCE,
         "0s"
     ),
-    setting!(Config, shutdown_grace_period, "shutdownGracePeriod", SHUTDOWN, "0s"),
+    setting!(Config, shutdown_grace_period, "shutdownGracePeriod", SHUTDOWN_SOURCE, "0s"),
     setting!(
         Config,
         shutdown_grace_period_critical_pods,
         "shutdownGracePeriodCriticalPods",
-        SHUTDOWN,
+        SHUTDOWN_SOURCE,
         "0s"
     ),
     setting!(

@@ -32,7 +32,7 @@ pub(super) struct ConfigRef {
 pub(super) enum CachedObject {
     /// No API server has responded yet.
     Unreachable,
-    /// There is no such object.
+    /// The object does not exist.
     Absent,
     /// The object as last returned by an API server.
     Object(Object),
@@ -42,7 +42,7 @@ pub(super) enum CachedObject {
 struct CacheEntry {
     cached: CachedObject,
     read_at: SimTime,
-    /// The pods that refer to it.
+    /// The pods that reference the object.
     users: OrderedSet<Uid>,
 }
 
@@ -166,7 +166,7 @@ pub(super) enum ConfigLookupError {
     Failed(String),
 }
 
-/// The objects of one namespace, as they were read at `since` or later.
+/// A view of one namespace's cached objects that were read at `since` or later.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ConfigCacheView<'s> {
     pub(super) sources: &'s ConfigCache,
@@ -200,13 +200,12 @@ impl<'s> ConfigCacheView<'s> {
     }
 }
 
-/// Whether an object has a value for `key` that is text, as environment variables must be.
+/// Whether `key` has a text value, as environment variables require.
 pub(super) fn has_text_key(object: &Object, key: &str) -> bool {
     let in_map = matches!(object, Object::ConfigMap(map) if map.data.get(key).is_some());
     in_map || matches!(object, Object::Secret(secret) if secret.data.get(key).is_some())
 }
 
-/// Whether an object has a value for `key` at all.
 pub(super) fn has_key(object: &Object, key: &str) -> bool {
     let binary = matches!(object, Object::ConfigMap(map) if map.binary_data.get(key).is_some());
     binary || has_text_key(object, key)

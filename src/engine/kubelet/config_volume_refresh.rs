@@ -15,7 +15,7 @@ use super::Kubelet;
 use super::config_data_cache::{CachedObject, ConfigCache, ConfigRef};
 use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::PodWorker;
-use super::volume_mounts::reads_sources;
+use super::volume_mounts::needs_api_objects;
 
 /// The pod resync interval and its maximum jitter.
 /// Source: kubernetes/kubernetes:pkg/kubelet/apis/config/v1beta1/defaults.go `SyncFrequency`,
@@ -70,7 +70,7 @@ impl MountedFiles {
             let version = read.then(|| cached_version(sources, &source).unwrap_or_default());
             MountedObject { volume: volume.name.clone(), source, version }
         };
-        let volumes = pod.spec.mounted_volumes().filter(|volume| reads_sources(volume));
+        let volumes = pod.spec.mounted_volumes().filter(|volume| needs_api_objects(volume));
         let mounted: Vec<MountedObject> = volumes
             .flat_map(|volume| {
                 referenced_objects(volume).map(move |reference| mount(volume, reference))
@@ -101,7 +101,7 @@ impl Kubelet {
 impl WorkerContext {
     /// Starts the periodic refresh once the pod's volumes are mounted.
     pub(super) fn track_mounted_files(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
-        if !worker.pod.spec.volumes.iter().any(reads_sources) {
+        if !worker.pod.spec.volumes.iter().any(needs_api_objects) {
             return;
         }
         let resync_at = cx.now() + RESYNC.0 + self.random_delay(cx, RESYNC.1);

@@ -30,13 +30,13 @@ const POD_INITIALIZING: Str = arcstr::literal!("PodInitializing");
 /// The kubelet's latest observation of a container.
 #[derive(Clone, Debug, Default)]
 pub struct ObservedContainer {
-    /// The newest run, as the last relist saw it.
+    /// The most recent run, as of the last relist.
     pub newest: LastRun,
-    /// How often it was started before the newest run.
+    /// The number of earlier runs.
     pub attempt: u32,
-    /// The runtime's name for the newest run.
+    /// The container ID of the most recent run.
     pub id: Str,
-    /// How the run before the newest one ended.
+    /// The final state of the previous run.
     pub before: Option<RunState>,
     /// The reason why the kubelet is delaying the next start, if any.
     pub held_back: Option<ContainerStateWaiting>,

@@ -85,14 +85,14 @@ impl Kubelet {
                 return self.worker_cx.call_runtime(cx, CriCall::NodeUse { clean: true });
             }
         }
-        if !self.evict_one(cx, usage, threshold) {
+        if !self.evict_top_ranked(cx, usage, threshold) {
             self.worker_cx.schedule_eviction_check(cx, now);
         }
     }
 
     /// Immediately evicts every pod that exceeds its storage limits.
     fn evict_over_limits(&mut self, cx: &mut Cx<'_>, usage: &NodeStats) -> bool {
-        let over = usage.pods.iter().filter_map(|used| {
+        let violations = usage.pods.iter().filter_map(|used| {
             let worker =
                 self.pods.get(&used.pod).filter(|worker| worker.stage == PodStage::Active)?;
             let is_evictable = !worker.pod.is_critical();
@@ -101,16 +101,16 @@ impl Kubelet {
                 storage_limit_violation(&worker.pod.spec, used).filter(|_| is_evictable)?,
             ))
         });
-        let over: Vec<(Uid, String)> = over.collect();
-        let any = !over.is_empty();
-        for (pod, message) in over {
+        let violations: Vec<(Uid, String)> = violations.collect();
+        let any = !violations.is_empty();
+        for (pod, message) in violations {
             self.evict(cx, pod, (message, false, IMMEDIATE_GRACE_PERIOD));
         }
         any
     }
 
     /// Evicts the top-ranked evictable pod. Returns false if there is none.
-    fn evict_one(
+    fn evict_top_ranked(
         &mut self,
         cx: &mut Cx<'_>,
         usage: &NodeStats,
@@ -192,9 +192,9 @@ impl WorkerContext {
             ["NodeHasSufficientPID", "NodeHasInsufficientPID"],
         ];
         let before = std::mem::replace(&mut self.pressure.reported, now);
-        for ((was, is), reasons) in before.into_iter().zip(now).zip(reasons) {
-            if was != is {
-                let reason = reasons[usize::from(is)];
+        for ((was, active), reasons) in before.into_iter().zip(now).zip(reasons) {
+            if was != active {
+                let reason = reasons[usize::from(active)];
                 let message = format!("Node {} status is now: {reason}", self.facts.name);
                 self.record_node_event(cx, EventDetails::normal(reason, message));
             }
@@ -207,7 +207,7 @@ impl WorkerContext {
     /// Rejects new pods under node pressure: BestEffort pods under memory pressure alone, otherwise all.
     ///
     /// Source: eviction_manager.go `Admit`.
-    pub(super) fn admits_under_pressure(&self, pod: &Pod) -> Result<(), AdmissionRejection> {
+    pub(super) fn admit_under_pressure(&self, pod: &Pod) -> Result<(), AdmissionRejection> {
         let [memory, disk, pids] = self.pressure.reported;
         let tolerates = || {
             let mut tolerations = pod.spec.tolerations.iter();
@@ -220,7 +220,8 @@ impl WorkerContext {
             return Ok(());
         }
         let names = [(memory, "MemoryPressure"), (disk, "DiskPressure"), (pids, "PIDPressure")];
-        let names: Vec<&str> = names.iter().filter(|(is, _)| *is).map(|(_, name)| *name).collect();
+        let names: Vec<&str> =
+            names.iter().filter(|(active, _)| *active).map(|(_, name)| *name).collect();
         let message = format!("The node had condition: [{}]. ", names.join(" "));
         Err(AdmissionRejection { reason: EVICTED, message: message.into() })
     }

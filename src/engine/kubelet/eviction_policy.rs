@@ -21,9 +21,8 @@ pub enum EvictionResource {
     Memory,
     /// Disk space used by images, layers, logs and volumes.
     Disk,
-    /// The inodes of that disk.
+    /// Filesystem inodes.
     Inodes,
-    /// Process IDs.
     Pids,
 }
 
@@ -177,7 +176,6 @@ impl Pressure {
     }
 }
 
-/// A pod that could be evicted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EvictionCandidate {
     pub pod: Uid,

@@ -10,7 +10,7 @@ use super::config::Config;
 
 const SOURCE: &str = "kubernetes.io/docs/tasks/administer-cluster/reserve-compute-resources";
 
-/// `kubeReserved.cpu`, in cores or thousandths: `1`, `250m`.
+/// `kubeReserved.cpu`, in cores or millicores, such as `1` or `250m`.
 pub(super) const CPU: Setting<Config> = Setting {
     name: "kubeReserved.cpu",
     source: SOURCE,
@@ -18,7 +18,7 @@ pub(super) const CPU: Setting<Config> = Setting {
     get: |_| "0".to_owned(),
 };
 
-/// `kubeReserved.memory`: `512Mi`.
+/// `kubeReserved.memory`, such as `512Mi`.
 pub(super) const MEMORY: Setting<Config> = Setting {
     name: "kubeReserved.memory",
     source: SOURCE,

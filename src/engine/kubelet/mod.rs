@@ -7,31 +7,31 @@
 //! Nothing polls while idle: timers for relists, retries and backoffs are armed only while work is pending,
 //! and fire when the real kubelet's would.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `config` `kube_reserved_settings` | defaults; what distinguishes a node |
-//! | `pod_worker_context` | what all workers share: the API, the runtime, events |
-//! | `pod_worker_state` | what is remembered of one pod |
-//! | `pod_updates` | pods come, change and go |
-//! | `initial_state_from_dump` | what a kubelet remembers that was at work before the run began |
-//! | `admission` `unsupported_features` | whether a pod can run here; what no machine has by itself |
-//! | `sync_pod` | what to do next for a pod |
-//! | `volume_mounts` `config_volume_refresh` | ConfigMaps and Secrets as files: FailedMount; files that follow them |
+//! | `config` `kube_reserved_settings` | configuration and node properties |
+//! | `pod_worker_context` | the API client, runtime client and event recorder shared by all workers |
+//! | `pod_worker_state` | per-pod state |
+//! | `pod_updates` | pod additions, updates and deletions |
+//! | `initial_state_from_dump` | kubelet state restored from a cluster dump |
+//! | `admission` `unsupported_features` | pod admission; features that a plain Linux node lacks |
+//! | `sync_pod` | computing the next action for a pod |
+//! | `volume_mounts` `config_volume_refresh` | mounting and refreshing ConfigMap and Secret volumes; FailedMount |
 //! | `start_container` | the steps of starting a container |
 //! | `image_puller` | serial image pulls |
 //! | `container_env_vars` `run_as_non_root` | environment variables, `runAsNonRoot`: CreateContainerConfigError |
 //! | `config_data_cache` | the ConfigMaps and Secrets that pods refer to |
-//! | `post_start` | postStart |
+//! | `post_start` | the postStart hook |
 //! | `static_pods` | static pods |
 //! | `network_readiness` | pod network readiness |
 //! | `pod_termination` | graceful pod termination, with preStop |
-//! | `eviction_policy` `eviction_manager` | node-pressure eviction: the rules; the eviction manager |
+//! | `eviction_policy` `eviction_manager` | node-pressure eviction |
 //! | `resize` | in-place pod resize |
 //! | `restart_all_containers` | `RestartAllContainers`, triggered by a container's restart rule |
 //! | `node_shutdown` | graceful node shutdown |
 //! | `pleg` | the pod lifecycle event generator (PLEG) |
-//! | `probes` `probe_thresholds` | probes |
-//! | `sleeping_probes` `probe_schedule` | probes that can only succeed are not played; the order of ticks |
+//! | `probes` `probe_thresholds` | startup, readiness and liveness probes |
+//! | `sleeping_probes` `probe_schedule` | skipping probes that cannot fail; probe ordering |
 //! | `status_manager` | the status manager |
 //! | `compute_pod_phase` `restart_policy` `container_status` `pod_status` | status computation, as pure functions |
 //! | `go_list_format` | Go's formatting of lists |
@@ -123,14 +123,14 @@ pub struct Kubelet {
     listed_sandboxes: Option<Box<[SandboxInfo]>>,
     /// The static pod manifests on disk, keyed by pod name on this node.
     manifests: OrderedMap<ObjectKey, Arc<Pod>>,
-    /// The runtime's containers are known, so that static pods can run.
+    /// Whether the runtime's containers have been listed, so static pods can start.
     reads_manifests: bool,
-    /// Both the pods and the runtime's containers are known.
+    /// Whether both the pods and the runtime's containers have been listed.
     is_synced: bool,
 }
 
 impl Kubelet {
-    /// The kubelet of the node that `facts` describe; it reaches the API through `balancer`.
+    /// Creates the kubelet for a node. It connects to the API server through `balancer`.
     pub fn new(config: Arc<Config>, facts: Arc<NodeFacts>, balancer: Slot) -> Self {
         let field = Some(FieldSelector::NodeName(facts.name.clone()));
         let informer = Informer::new(PODS).within(Scope { field, ..Scope::default() });
@@ -156,7 +156,6 @@ impl Kubelet {
         }
     }
 
-    /// Handles one message.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: KubeletIn) {
         match msg {
             KubeletIn::Api(reply) => self.worker_cx.client.handle(cx, from, reply),
@@ -198,7 +197,7 @@ impl Kubelet {
         self.is_synced = false;
     }
 
-    /// Whether its machine is a node.
+    /// Whether the machine registers as a Node.
     pub fn registers(&self) -> bool {
         self.worker_cx.facts.registers
     }
@@ -224,7 +223,7 @@ impl Kubelet {
         &self.worker_cx.facts
     }
 
-    /// The name of its node.
+    /// The node name.
     pub fn node(&self) -> &crate::api::Str {
         &self.worker_cx.facts.name
     }
@@ -300,7 +299,7 @@ impl Kubelet {
                 self.notify_worker(cx, pod, reply, WorkerContext::on_container_started);
             }
             RuntimeReply::Changed { pod, container, state } => {
-                // A list that waits for the API server must not grow stale meanwhile.
+                // Keep the sandbox list up to date while waiting for the API server.
                 let listed = self
                     .listed_sandboxes
                     .iter_mut()

@@ -23,14 +23,13 @@ pub(super) const NOT_READY: Str = arcstr::literal!(
 );
 
 impl WorkerContext {
-    /// Whether the pod network is ready.
-    pub(super) fn has_network(&self) -> bool {
+    pub(super) fn is_network_ready(&self) -> bool {
         self.network_is_set_up || !self.facts.awaits_agent
     }
 
     /// Whether a pod must wait for the network. If so, records a warning Event.
     pub(super) fn waits_for_network(&mut self, cx: &mut Cx<'_>, worker: &PodWorker) -> bool {
-        let waits = !self.has_network() && !worker.pod.spec.host_network;
+        let waits = !self.is_network_ready() && !worker.pod.spec.host_network;
         if waits {
             let message = format!("network is not ready: {NOT_READY}");
             self.record_event(cx, &worker.pod, EventDetails::warning("NetworkNotReady", message));
@@ -45,7 +44,7 @@ impl WorkerContext {
         worker: &PodWorker,
         index: ContainerIndex,
     ) {
-        if self.has_network() {
+        if self.is_network_ready() {
             return;
         }
         let container = index.of(&worker.pod.spec);

@@ -64,7 +64,7 @@ pub(super) struct NodeReporter {
 /// kubernetes/component-helpers:apimachinery/lease/controller.go `maxUpdateRetries`.
 pub(super) const MAX_ATTEMPTS: u32 = 5;
 /// The maximum backoff for registration and Lease creation.
-/// Source: the same, `maxBackoff`.
+/// Source: lease/controller.go, `maxBackoff`.
 const RETRY_MAX: Span = Span::secs(7);
 /// The initial backoff. Source: as for `RETRY_MAX`.
 const RETRY_MIN: Span = Span::millis(100);

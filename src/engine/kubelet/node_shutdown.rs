@@ -23,7 +23,7 @@ const POLL_INTERVAL: Span = Span::millis(100);
 
 /// The status reason of pods terminated by a shutdown. Source: `nodeShutdownReason`.
 const TERMINATED: Str = arcstr::literal!("Terminated");
-/// Source: the same, `nodeShutdownMessage`.
+/// Source: `nodeShutdownMessage`.
 const MESSAGE: Str = arcstr::literal!("Pod was terminated in response to imminent node shutdown.");
 
 /// The progress of a graceful node shutdown.
@@ -48,7 +48,7 @@ impl Shutdown {
     }
 
     /// Rejects all new pods during a shutdown.
-    pub(super) fn admits(&self) -> Result<(), AdmissionRejection> {
+    pub(super) fn admit(&self) -> Result<(), AdmissionRejection> {
         if !self.is_in_progress() {
             return Ok(());
         }
@@ -139,7 +139,7 @@ impl Kubelet {
     }
 }
 
-/// Source: the same, `groupByPriority`.
+/// Source: nodeshutdown_manager_linux.go, `groupByPriority`.
 fn is_in_phase(phase: ShutdownPhase, pod: &Pod) -> bool {
     match phase {
         ShutdownPhase::Regular => !pod.has_critical_priority(),

@@ -30,7 +30,7 @@ impl WorkerContext {
             (arcstr::literal!("KubeletReady"), arcstr::literal!("kubelet is posting ready status"))
         } else if self.shutdown.is_in_progress() {
             (arcstr::literal!("KubeletNotReady"), arcstr::literal!("node is shutting down"))
-        } else if !self.has_network() {
+        } else if !self.is_network_ready() {
             (arcstr::literal!("KubeletNotReady"), super::network_readiness::NOT_READY)
         } else {
             (arcstr::literal!("KubeletNotReady"), arcstr::literal!("container runtime is down"))
@@ -109,7 +109,7 @@ impl WorkerContext {
     /// within its grace period.
     fn is_ready(&self, now: SimTime) -> bool {
         !self.shutdown.is_in_progress()
-            && self.has_network()
+            && self.is_network_ready()
             && self.initial_unhealthy_condition(&well_known_constants::READY).is_none()
             && self
                 .node
@@ -215,8 +215,8 @@ impl WorkerContext {
             self.record_node_event(cx, EventDetails::normal(reason, message));
         }
         let period = self.config.node_status_report_frequency;
-        // After a change the next report comes half a period earlier or later, so that the nodes
-        // of a cluster that started together do not report together for ever.
+        // After a change, jitter the next report by up to half a period, so that nodes that started together
+        // do not stay in lockstep.
         let spread = if changed { self.random_delay(cx, period) } else { period / 2 };
         if ready {
             self.arm_node_status(cx, period / 2 + spread);

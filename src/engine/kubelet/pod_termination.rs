@@ -19,7 +19,7 @@ use super::sync_pod::container_name_at;
 /// `minimumGracePeriodInSeconds`.
 const MIN_GRACE: Span = Span::secs(2);
 
-/// The grace of a pod that was removed without one.
+/// The grace period of a force-deleted pod.
 /// Source: kubernetes/kubernetes:pkg/kubelet/pod_workers.go `calculateEffectiveGracePeriod`.
 const FORCE_DELETE_GRACE: Span = Span::secs(1);
 

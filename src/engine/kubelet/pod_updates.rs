@@ -134,8 +134,8 @@ impl Kubelet {
         }
         let is_exempt = worker.sandbox.is_some() || worker.is_deleting();
         let fits = || {
-            self.worker_cx.shutdown.admits()?;
-            self.worker_cx.admits_under_pressure(&worker.pod)?;
+            self.worker_cx.shutdown.admit()?;
+            self.worker_cx.admit_under_pressure(&worker.pod)?;
             if upper_bound.is_some() { ports } else { admit(&worker.pod, &node, used).and(ports) }
         };
         if let Err(rejection) = check_os_and_sysctls(&worker.pod.spec).map_or_else(fits, Err)
@@ -162,7 +162,7 @@ impl WorkerContext {
             PodStage::Active => {}
             PodStage::Stopping => self.shorten_grace_period(cx, worker),
             PodStage::Stopped => {
-                // An earlier status that a frozen API server held back has overwritten the last one.
+                // A stale status write, delayed by a paused API server, has overwritten the latest one.
                 // Source: kubernetes/kubernetes:pkg/kubelet/status/status_manager.go `needsReconcile`.
                 if foreign && !worker.is_terminal() {
                     self.report_status(cx, worker, true);

@@ -24,15 +24,15 @@ use super::probe_schedule::ProbeSchedule;
 /// Identifies the purpose of a kubelet API request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum KubeletRequestTag {
-    /// A pod's status.
+    /// A pod status write.
     Status(Uid),
-    /// The removal of a pod that has ended.
+    /// The final deletion of a terminated pod.
     Remove(Uid),
-    /// The mirror of a static pod.
+    /// The creation of a mirror pod.
     Mirror(Uid),
     /// The deletion of a mirror pod. The response is ignored.
     DeleteMirror,
-    /// The node or its Lease.
+    /// A request for the Node or its Lease.
     Node(NodeTag),
     /// A ConfigMap or Secret read, with its request number.
     Source(u32),
@@ -79,7 +79,7 @@ pub(super) struct WorkerContext {
     pub(super) scrapers: Vec<Slot>,
     /// Whether this process has been running since before the run began.
     pub(super) is_preexisting: bool,
-    /// On disk: a network agent has run here.
+    /// Whether a network agent has run on this node. Persisted on disk.
     pub(super) network_is_set_up: bool,
     /// Set when the network becomes ready, so that waiting pods are synced.
     pub(super) network_became_ready: bool,
@@ -153,7 +153,7 @@ impl WorkerContext {
         Span::nanos(cx.chance(SPREAD).below(span.as_nanos()))
     }
 
-    /// How long a pod waits after an attempt to start it failed.
+    /// The delay before a failed pod start is retried.
     pub(super) fn back_off_period(&self, cx: &mut Cx<'_>) -> Span {
         BACK_OFF_PERIOD.0 + self.random_delay(cx, BACK_OFF_PERIOD.1)
     }
@@ -162,7 +162,6 @@ impl WorkerContext {
         cx.hand_over(self.facts.runtime, CRI_LATENCY, RuntimeIn::Cri(call));
     }
 
-    /// Records an event about a pod.
     pub(super) fn record_event(&mut self, cx: &mut Cx<'_>, pod: &Pod, event: EventDetails) {
         let reference = ObjectReference::to(Kind::Pod, &pod.metadata);
         self.recorder.record(cx, &mut self.client, &reference, event);

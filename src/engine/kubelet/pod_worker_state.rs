@@ -19,7 +19,6 @@ use super::restart_policy::LastRun;
 use super::static_pods::MirrorPodState;
 use super::volume_mounts::PendingMount;
 
-/// One pod on this node.
 #[derive(Clone, Debug)]
 pub(super) struct PodWorker {
     /// The latest version from the API server.
@@ -29,7 +28,7 @@ pub(super) struct PodWorker {
     pub(super) step: SyncStep,
     /// Something changed during the current step, so the pod must be synced again.
     pub(super) needs_resync: bool,
-    /// The API server does not have the pod any more.
+    /// Whether the pod was removed from the API server.
     pub(super) deleted: bool,
     pub(super) sandbox: Option<(SandboxId, Str)>,
     /// One per container, init containers first.
@@ -59,7 +58,7 @@ pub(super) struct KubeletTermination {
 /// State that only pods with volumes, environment references or hooks need.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PodWorkerExtra {
-    /// Objects that were read before this moment are read again.
+    /// Cached objects older than this are fetched again.
     pub(super) read_since: SimTime,
     /// Volumes that are not mounted yet.
     pub(super) mounts: Vec<PendingMount>,
@@ -114,13 +113,13 @@ pub(super) enum StatusPatch {
     Failed(Box<PodStatus>),
 }
 
-/// One container of a pod.
+/// The kubelet's state for one container.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ContainerRecord {
-    /// The newest run.
+    /// The ID of the most recent run.
     pub(super) container: Option<ContainerId>,
     pub(super) observed: ObservedContainer,
-    /// The run before it, kept until there is a newer one.
+    /// The ID of the previous run, retained until the next restart.
     pub(super) previous: Option<ContainerId>,
     /// The newest run was created but not yet relisted, so `observed` still describes the previous run.
     pub(super) launched: bool,
@@ -137,7 +136,7 @@ pub(super) struct ContainerRecord {
     pub(super) reset: bool,
     /// Whether a start was attempted in the current sync.
     pub(super) tried: bool,
-    /// The attempt that is being made.
+    /// The attempt number of the start in progress.
     pub(super) next_attempt: u32,
     pub(super) started: bool,
     pub(super) ready: bool,
@@ -153,12 +152,12 @@ pub(super) struct ProbeCounters {
 }
 
 impl ProbeCounters {
-    /// Whether more successes would change nothing. The first one ends a startup probe.
-    pub(super) fn keeps_succeeding(&self, probe: ProbeKind) -> bool {
+    /// Whether further successes leave the state unchanged. A startup probe ends at its first success.
+    pub(super) fn is_stable_success(&self, probe: ProbeKind) -> bool {
         match probe {
             ProbeKind::Startup => false,
-            ProbeKind::Readiness => self.readiness.keeps_succeeding(),
-            ProbeKind::Liveness => self.liveness.keeps_succeeding(),
+            ProbeKind::Readiness => self.readiness.is_stable_success(),
+            ProbeKind::Liveness => self.liveness.is_stable_success(),
         }
     }
 
@@ -223,7 +222,7 @@ impl PodWorker {
         self.deleted || self.pod.metadata.is_terminating()
     }
 
-    /// The status that the API server has, or will have as far as this kubelet knows.
+    /// The pod status in the API server, including this kubelet's pending write.
     pub(super) fn reported_status(&self) -> &PodStatus {
         match &self.patch {
             StatusPatch::Sent { status, .. } | StatusPatch::Failed(status) => status,
@@ -287,17 +286,17 @@ impl PodWorker {
 }
 
 impl ContainerRecord {
-    /// Whether its process runs, or is being started.
+    /// Whether the container is running or starting.
     pub(super) fn is_up(&self) -> bool {
         self.launched || self.is_running()
     }
 
-    /// Whether the last relist saw it running.
+    /// Whether the container was running at the last relist.
     pub(super) fn is_running(&self) -> bool {
         matches!(self.observed.newest, LastRun::Known(RunState::Running { .. }))
     }
 
-    /// The newest run that was seen, if it has ended.
+    /// The state of the last observed run, if it has exited.
     pub(super) fn last_exit(&self) -> Option<RunState> {
         match self.observed.newest {
             LastRun::Known(state @ RunState::Exited { .. }) => Some(state),
@@ -305,7 +304,7 @@ impl ContainerRecord {
         }
     }
 
-    /// When and how the newest run ended.
+    /// The exit time and exit code of the most recent run.
     pub(super) fn exit(&self) -> Option<(SimTime, i32)> {
         if let LastRun::Known(RunState::Exited { at, code, .. }) = self.observed.newest {
             Some((at, code))

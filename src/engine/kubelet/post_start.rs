@@ -17,7 +17,7 @@ use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{PodWorker, SyncStep};
 use super::sync_pod::container_name_at;
 
-/// The kubelet waits for a postStart hook as long as it takes.
+/// A postStart hook has no timeout.
 const NO_TIMEOUT: Span = Span::hours(24 * 365);
 
 impl WorkerContext {

@@ -11,7 +11,7 @@ use crate::api::Uid;
 use crate::kernel::{EventId, OrderedMap, SimTime, Span};
 use crate::wire::cri::{ContainerId, ProbeKind};
 
-/// One probe of one run of a container.
+/// Identifies a probe of a container instance.
 pub(super) type ProbeKey = (Uid, ContainerId, ProbeKind);
 
 /// A periodic probe.
@@ -32,19 +32,19 @@ struct TickOrder {
     rank: ProbeRank,
 }
 
-/// The order of probes with the same ticks. It is fixed at a probe's first tick, and again when a
-/// pause has moved its ticks. Each variant ends with a serial number.
+/// The tie-breaker for probes that are due at the same time. Assigned at a probe's first tick and again after
+/// a pause. The last field of each variant is a serial number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum ProbeRank {
     /// The timer was armed more than a period earlier, and so before the other probes' timers.
     Ahead(Reverse<SimTime>, u64),
     /// Ordered after the existing probes.
     Behind(u64),
-    /// It has not ticked yet.
+    /// The probe has not run yet.
     New(u64),
 }
 
-/// One tick of a probe.
+/// A scheduled execution of a probe.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Tick {
     order: TickOrder,
@@ -56,7 +56,7 @@ impl Tick {
         self.order.due
     }
 
-    /// This tick, or else the probe's first one at `at` or later.
+    /// Advances to the probe's first tick at or after `at`.
     fn at_or_after(self, at: SimTime) -> Tick {
         if at <= self.order.due {
             return self;
@@ -70,7 +70,7 @@ impl Tick {
         }
     }
 
-    /// The tick that follows if this one takes place at `now`.
+    /// The next tick, given that this one runs at `now`.
     fn next(self, now: SimTime) -> Tick {
         Tick {
             order: TickOrder { due: now + self.prober.period, armed_at: now, ..self.order },
@@ -79,22 +79,22 @@ impl Tick {
     }
 }
 
-/// The probes of a node.
+/// The schedule of all probes on a node.
 ///
-/// Invariant: each probe that is awake has one timer pending for its tick; one that sleeps has none.
+/// Invariant: an awake probe has exactly one pending timer, and a sleeping probe has none.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ProbeSchedule {
     awake: OrderedMap<TickOrder, Prober>,
     /// The first skipped tick of each sleeping probe.
     asleep: Vec<Tick>,
-    /// Probes that will succeed until the runtime says otherwise, and do not sleep yet.
+    /// Awake probes that will keep succeeding until the runtime reports a change.
     steady: Vec<ProbeKey>,
     serial: u64,
 }
 
 impl ProbeSchedule {
     /// Adds a probe whose timer is armed at `now`.
-    pub(super) fn begin(&mut self, prober: Prober, now: SimTime, due: SimTime) {
+    pub(super) fn add(&mut self, prober: Prober, now: SimTime, due: SimTime) {
         self.serial += 1;
         self.awake
             .insert(TickOrder { due, armed_at: now, rank: ProbeRank::New(self.serial) }, prober);
@@ -127,7 +127,7 @@ impl ProbeSchedule {
         }
     }
 
-    /// Lets a probe skip this tick and the following ones, if it is steady.
+    /// Suspends the probe from this tick on, if it is steady.
     pub(super) fn try_sleep(&mut self, tick: Tick) -> bool {
         let Some(index) = self.steady.iter().position(|key| *key == tick.prober.key) else {
             return false;
@@ -137,7 +137,7 @@ impl ProbeSchedule {
         true
     }
 
-    /// Whether a probe sleeps or is about to.
+    /// Whether any probe is sleeping or marked as steady.
     pub(super) const fn has_steady(&self) -> bool {
         !self.asleep.is_empty() || !self.steady.is_empty()
     }
@@ -157,7 +157,7 @@ impl ProbeSchedule {
         ticks
     }
 
-    /// The first tick from `since` on of each sleeping probe of `pod`, or of all pods.
+    /// The first tick at or after `since` for each sleeping probe, optionally filtered by `pod`.
     pub(super) fn skipped_ticks(&self, pod: Option<Uid>, since: SimTime) -> Vec<SimTime> {
         let sleeping = self.asleep.iter().filter(|tick| matches_pod(pod, tick.prober.key));
         sleeping.map(|tick| tick.at_or_after(since).due()).collect()

@@ -28,8 +28,8 @@ impl Thresholds {
         self.result.unwrap_or(Self::initial(kind))
     }
 
-    /// Whether more successes would change nothing.
-    pub(super) fn keeps_succeeding(&self) -> bool {
+    /// Whether further successes leave the result unchanged.
+    pub(super) fn is_stable_success(&self) -> bool {
         self.last == Some(true) && self.result == Some(true)
     }
 

@@ -17,8 +17,7 @@ use super::probe_schedule::{Prober, Tick};
 use super::restart_policy::LastRun;
 use super::sync_pod::container_name_at;
 
-/// The probe of one kind, if the container has it.
-fn probe_of(container: &Container, kind: ProbeKind) -> Option<&Probe> {
+fn container_probe(container: &Container, kind: ProbeKind) -> Option<&Probe> {
     match kind {
         ProbeKind::Startup => container.startup_probe.as_ref(),
         ProbeKind::Readiness => container.readiness_probe.as_ref(),
@@ -41,7 +40,7 @@ impl WorkerContext {
         let Some(container) = index.of(&worker.pod.spec) else { return };
         let [startup, readiness, liveness] =
             [ProbeKind::Startup, ProbeKind::Readiness, ProbeKind::Liveness]
-                .map(|kind| probe_of(container, kind).is_some());
+                .map(|kind| container_probe(container, kind).is_some());
         let on_probe_result = startup || readiness || liveness;
         if !on_probe_result || index.is_init(&worker.pod.spec) && !worker.is_sidecar(index) {
             return;
@@ -80,7 +79,7 @@ impl WorkerContext {
         index: ContainerIndex,
         kind: ProbeKind,
     ) -> Option<&'w Probe> {
-        probe_of(index.of(&worker.pod.spec)?, kind)
+        container_probe(index.of(&worker.pod.spec)?, kind)
     }
 
     fn run_probe(
@@ -138,7 +137,7 @@ impl WorkerContext {
         let at = base + period.saturating_mul(ticks);
         if self.lets_probes_sleep {
             let key = (worker.uid(), container, kind);
-            self.probes.begin(Prober { key, period, timeout, cause: cx.event() }, now, at);
+            self.probes.add(Prober { key, period, timeout, cause: cx.event() }, now, at);
         }
         self.schedule(cx, worker, (container, kind), at.since(now));
     }
@@ -234,11 +233,11 @@ impl WorkerContext {
         let spec = self.probe(worker, index, kind);
         let period = spec.and_then(|probe| probe.termination_grace_period_seconds);
         let period = period.and_then(|seconds| u64::try_from(seconds).ok()).map(Span::secs);
-        // A pod that is being deleted has its own grace for everything.
+        // The deletion grace period takes precedence for a pod that is being deleted.
         let grace = period
             .filter(|_| !worker.is_deleting())
             .unwrap_or_else(|| effective_grace_period(worker));
-        let (name, probe) = (container_name_at(worker, index), name_of_probe(kind).to_lowercase());
+        let (name, probe) = (container_name_at(worker, index), probe_name(kind).to_lowercase());
         let message = format!("Container {name} failed {probe} probe, will be restarted");
         self.kill_container(cx, worker, index, (grace, message));
     }
@@ -253,7 +252,7 @@ fn running_since(record: &ContainerRecord) -> Option<SimTime> {
     }
 }
 
-const fn name_of_probe(kind: ProbeKind) -> &'static str {
+const fn probe_name(kind: ProbeKind) -> &'static str {
     match kind {
         ProbeKind::Startup => "Startup",
         ProbeKind::Readiness => "Readiness",
@@ -270,7 +269,7 @@ fn probe_failure_message(
     outcome: ProbeOutcome,
 ) -> String {
     let container = index.of(&worker.pod.spec);
-    let probe = container.and_then(|container| probe_of(container, kind));
+    let probe = container.and_then(|container| container_probe(container, kind));
     let ip = worker.sandbox.as_ref().map(|(_, ip)| ip.clone()).unwrap_or_default();
     let address = |port: &IntOrString| {
         let port = container.and_then(|container| container.resolve_port(port)).unwrap_or_default();
@@ -292,7 +291,7 @@ fn probe_failure_message(
     } else {
         "failed"
     };
-    format!("{} probe {verb}: {detail}", name_of_probe(kind))
+    format!("{} probe {verb}: {detail}", probe_name(kind))
 }
 
 fn http_probe_error((scheme, address, path): (&str, &str, &str), outcome: ProbeOutcome) -> String {

@@ -111,9 +111,9 @@ pub(super) fn attach_timeout_message(volume: &Str) -> String {
 
 /// A claim's backing storage as a volume source, if its write permissions are known:
 ///
-/// - `hostPath` of the type `DirectoryOrCreate`: the kubelet makes the folder, and only root may write there;
-/// - `local`: a new folder that a provisioner made; it belongs to root, and everybody may write there;
-/// - `csi.fsType`: a new disk that a provisioner made; only root may write into its top folder.
+/// - `hostPath` of type `DirectoryOrCreate`: created by the kubelet, writable only by root;
+/// - `local`: a newly provisioned directory, owned by root and world-writable;
+/// - `csi.fsType`: a newly provisioned disk whose root directory is writable only by root.
 ///
 /// Simplified: storage created before the run began has unknown permissions.
 /// Source: rancher/local-path-provisioner:deploy/local-path-storage.yaml (`mkdir -m 0777`).

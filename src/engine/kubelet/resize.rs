@@ -234,8 +234,8 @@ impl Kubelet {
 ///
 /// Simplified: upstream breaks ties by waiting time.
 fn resize_priority(worker: &PodWorker) -> (bool, std::cmp::Reverse<i32>, bool) {
-    let (desired, has) = (AdmissionRequests::of(&worker.pod.spec), worker.requests);
-    let grows = desired.cpu_milli > has.cpu_milli || desired.memory > has.memory;
+    let (desired, current) = (AdmissionRequests::of(&worker.pod.spec), worker.requests);
+    let grows = desired.cpu_milli > current.cpu_milli || desired.memory > current.memory;
     let spec = &worker.pod.spec;
     (grows, std::cmp::Reverse(spec.priority), spec.qos_class() != QosClass::Guaranteed)
 }
@@ -246,9 +246,9 @@ fn check_resize_fits(
     used: AdmissionRequests,
     allocatable: &crate::api::ResourceList,
 ) -> Result<(), (Str, Str)> {
-    let has = |name: &str| allocatable.get(name);
-    let memory = has("memory").map_or(0, |amount| amount.value());
-    let cpu = has("cpu").map_or(0, |amount| amount.milli_value());
+    let capacity_of = |name: &str| allocatable.get(name);
+    let memory = capacity_of("memory").map_or(0, |amount| amount.value());
+    let cpu = capacity_of("cpu").map_or(0, |amount| amount.milli_value());
     for (name, requested, capacity) in
         [("memory", desired.memory, memory), ("cpu", desired.cpu_milli, cpu)]
     {

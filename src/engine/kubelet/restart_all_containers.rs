@@ -1,9 +1,9 @@
 //! The `RestartAllContainers` action: restarts a pod in place, keeping its sandbox and volumes.
 //!
-//! All containers are killed without grace and without hooks; then the init containers run again, and after
-//! them the others.
+//! All containers are killed with no grace period or hooks. Then the init containers run again, followed by
+//! the regular ones.
 //!
-//! Simplified: the pod's status has no condition `AllContainersRestarting` meanwhile.
+//! Simplified: the `AllContainersRestarting` pod condition is not set.
 //! Source: kubernetes/enhancements:keps/sig-node/5532-restart-all-containers-on-container-exits.
 
 use crate::client::EventDetails;

@@ -45,7 +45,7 @@ pub(super) fn matching_rule_action<'s>(
     container: &Container,
     code: i32,
 ) -> Option<&'s str> {
-    // Only a container with a policy of its own can have rules.
+    // Restart rules require a container-level restart policy.
     container.restart_policy?;
     let lists = [("initContainers", &spec.init_containers), ("containers", &spec.containers)];
     let rules = lists.into_iter().find_map(|(list, containers)| {
@@ -54,9 +54,9 @@ pub(super) fn matching_rule_action<'s>(
     })?;
     let matches = |rule: &&Value| {
         let values = rule.pointer("/exitCodes/values").and_then(Value::as_array);
-        let has = values
+        let is_listed = values
             .is_some_and(|values| values.iter().any(|value| value.as_i64() == Some(code.into())));
-        has == (rule.pointer("/exitCodes/operator").and_then(Value::as_str) == Some("In"))
+        is_listed == (rule.pointer("/exitCodes/operator").and_then(Value::as_str) == Some("In"))
     };
     rules.iter().find(matches)?.get("action")?.as_str()
 }

@@ -1,4 +1,4 @@
-//! Lets probes sleep while they can only succeed, and wakes them on their own ticks.
+//! Suspends probes while they cannot fail, and resumes them on their original schedule.
 //!
 //! Once a probe's result is success, further successes change nothing and need not be simulated. The runtime
 //! reports when a probe becomes steady and when that ends. A failing probe never sleeps, because each failure
@@ -21,11 +21,11 @@ use super::probe_schedule::{ProbeKey, Prober, Tick};
 /// The position of a wake-up among the events at the same instant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WakeOrder {
-    /// Before the ticks of the probes, and before the calls that reach the runtime.
+    /// Before probe ticks and before probe calls reach the runtime.
     First,
-    /// After the ticks, and before the calls.
+    /// After probe ticks, but before probe calls reach the runtime.
     BeforeCalls,
-    /// After both.
+    /// After both probe ticks and probe calls.
     Last,
 }
 
@@ -39,7 +39,7 @@ impl WorkerContext {
             || self.pressure.timer.armed()
     }
 
-    /// Whether a tick is skipped. If not, the schedule expects the probe's next timer.
+    /// Returns whether the tick was skipped. If not, the caller must arm the probe's next timer.
     pub(super) fn try_skip_tick(
         &mut self,
         cx: &mut Cx<'_>,
@@ -48,9 +48,9 @@ impl WorkerContext {
     ) -> bool {
         let (record, (.., kind)) = (worker.record(index), tick.prober.key);
         let is_settled =
-            record.probes.as_ref().is_some_and(|counters| counters.keeps_succeeding(kind))
+            record.probes.as_ref().is_some_and(|counters| counters.is_stable_success(kind))
                 && (record.ready || kind == ProbeKind::Liveness);
-        // A deadline counts whole seconds from the same moment as the ticks.
+        // The active deadline can coincide with a tick: both are whole seconds from the same base time.
         let may_tie = worker.pod.spec.active_deadline_seconds.is_some();
         if is_settled && !may_tie && !self.needs_every_tick() && self.probes.try_sleep(tick) {
             return true;
@@ -72,10 +72,10 @@ impl WorkerContext {
 
     /// Wakes the probes of `pod`, or of all pods.
     pub(super) fn wake_probes(&mut self, cx: &mut Cx<'_>, pod: Option<Uid>) {
-        self.wake_probes_in(cx, cx.me(), (pod, WakeOrder::Last));
+        self.wake_probes_with_order(cx, cx.me(), (pod, WakeOrder::Last));
     }
 
-    fn wake_probes_in(
+    fn wake_probes_with_order(
         &mut self,
         cx: &mut Cx<'_>,
         slot: Slot,
@@ -114,7 +114,7 @@ impl Kubelet {
 
     /// Handles the runtime's report, sent at `at`, that a probe will keep succeeding.
     pub(super) fn on_probe_steady(&mut self, cx: &Cx<'_>, key: ProbeKey, at: SimTime) {
-        // If the message has waited in a pause, the runtime may be paused by now.
+        // Ignore a message delayed by a pause, since the runtime may be paused by now.
         if at == cx.now() {
             self.worker_cx.probes.mark_steady(key);
         }
@@ -123,15 +123,15 @@ impl Kubelet {
     /// Wakes a pod's probes when the runtime reports that they are no longer steady.
     pub(super) fn on_probes_may_fail(&mut self, cx: &mut Cx<'_>, pod: Uid, before_calls: bool) {
         let order = if before_calls { WakeOrder::BeforeCalls } else { WakeOrder::Last };
-        self.worker_cx.wake_probes_in(cx, cx.me(), (Some(pod), order));
+        self.worker_cx.wake_probes_with_order(cx, cx.me(), (Some(pod), order));
     }
 
     /// Wakes all probes because this kubelet or its runtime is being paused.
     pub(crate) fn wake_probes_for_pause(&mut self, cx: &mut Cx<'_>, slot: Slot) {
-        self.worker_cx.wake_probes_in(cx, slot, (None, WakeOrder::First));
+        self.worker_cx.wake_probes_with_order(cx, slot, (None, WakeOrder::First));
     }
 
-    /// Whether a probe sleeps or is about to.
+    /// Whether any probe is sleeping or marked as steady.
     pub(crate) const fn has_steady_probes(&self) -> bool {
         self.worker_cx.probes.has_steady()
     }

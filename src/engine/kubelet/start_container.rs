@@ -146,11 +146,11 @@ impl WorkerContext {
         let now = cx.now();
         let Some(image) = index.of(&worker.pod.spec).map(|spec| spec.image.clone()) else { return };
         match result {
-            Ok(PulledImage { size, took }) => {
+            Ok(PulledImage { size, took: elapsed }) => {
                 let total = now.since(worker.record(index).pull_requested_at).to_go_string();
-                let took = took.to_go_string();
+                let elapsed = elapsed.to_go_string();
                 let message = format!(
-                    "Successfully pulled image \"{image}\" in {took} ({total} including waiting). Image size: {size} bytes."
+                    "Successfully pulled image \"{image}\" in {elapsed} ({total} including waiting). Image size: {size} bytes."
                 );
                 self.record_event(cx, &worker.pod, EventDetails::normal("Pulled", message));
                 self.configure_container(cx, worker, index);

@@ -105,9 +105,9 @@ impl Kubelet {
         }
     }
 
-    /// Restores the manifest behind a mirror pod that existed before the run; any other pod is ignored.
+    /// Restores the manifest of a preexisting mirror pod. Other pods are ignored.
     ///
-    /// The static pod takes the mirror's UID and status, so it adopts the containers that already run.
+    /// The static pod inherits the mirror's UID and status, so it adopts the running containers.
     pub(crate) fn restore_manifest(&mut self, mirror: &Pod) {
         if !is_mirror(mirror) {
             return;

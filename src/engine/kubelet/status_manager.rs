@@ -236,8 +236,8 @@ impl WorkerContext {
 
     /// Deletes a terminating pod once its final status is written.
     pub(super) fn remove_if_done(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
-        let written = matches!(worker.patch, StatusPatch::None);
-        let done = worker.stage == PodStage::Stopped && written && !worker.deleted;
+        let is_synced = matches!(worker.patch, StatusPatch::None);
+        let done = worker.stage == PodStage::Stopped && is_synced && !worker.deleted;
         if done && !worker.removing && worker.pod.metadata.is_terminating() {
             worker.removing = true;
             let meta = &worker.pod.metadata;
@@ -287,7 +287,7 @@ fn mark_terminated(status: &mut PodStatus) {
     }
 }
 
-/// Whether trying again cannot help: the pod is gone, or another one has its name.
+/// Whether the pod was deleted or replaced, so a retry cannot succeed.
 const fn is_permanent_error(reason: StatusReason) -> bool {
     matches!(reason, StatusReason::NotFound | StatusReason::Conflict | StatusReason::Invalid)
 }

@@ -41,7 +41,7 @@ impl WorkerContext {
         if is_ending {
             return;
         }
-        let finished = is_terminal_phase(phase) || only_sidecars_are_left(worker);
+        let finished = is_terminal_phase(phase) || only_sidecars_remain(worker);
         if finished || self.is_past_deadline(cx, worker) {
             return self.begin_termination(cx, worker);
         }
@@ -151,7 +151,7 @@ impl WorkerContext {
         });
     }
 
-    /// Whether the pod ran longer than `activeDeadlineSeconds`; then it has failed.
+    /// Fails the pod and returns true if it has exceeded `activeDeadlineSeconds`.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/active_deadline.go.
     fn is_past_deadline(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) -> bool {
@@ -173,7 +173,7 @@ impl WorkerContext {
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/kuberuntime/kuberuntime_manager.go `computePodActions`
 /// (`keepCount`).
-fn only_sidecars_are_left(worker: &PodWorker) -> bool {
+fn only_sidecars_remain(worker: &PodWorker) -> bool {
     let spec = &worker.pod.spec;
     let mut others = worker.indexes().filter(|index| !index.is_init(spec));
     others.all(|index| {

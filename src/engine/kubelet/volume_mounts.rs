@@ -1,6 +1,6 @@
 //! Mounts ConfigMap, Secret and claim volumes; a pod's sandbox waits until all are mounted.
 //!
-//! Simplified: every other kind of volume is mounted at once or never.
+//! Simplified: other volume types either mount immediately or always fail.
 //!
 //! Source: kubernetes/kubernetes:pkg/volume/{configmap,secret,projected},
 //! pkg/kubelet/volumemanager.
@@ -26,7 +26,7 @@ const RETRY_BACKOFF: (Span, Span) = (Span::millis(500), Span::secs(122));
 pub(super) struct PendingMount {
     /// The index in `spec.volumes`.
     volume: usize,
-    /// The wait after the last failure.
+    /// The current backoff delay.
     delay: Span,
     pub(super) retry_at: SimTime,
     /// When the wait for attachment began or was last reported.
@@ -35,7 +35,7 @@ pub(super) struct PendingMount {
 
 impl PendingMount {
     /// Doubles the delay after a failure.
-    fn backed_off(self, now: SimTime) -> PendingMount {
+    fn with_next_backoff(self, now: SimTime) -> PendingMount {
         let delay = if self.delay.is_zero() { RETRY_BACKOFF.0 } else { self.delay * 2 }
             .min(RETRY_BACKOFF.1);
         PendingMount { delay, retry_at: now + delay, ..self }
@@ -49,7 +49,7 @@ const API_ACCESS_PREFIX: &str = "kube-api-access-";
 /// Whether a volume depends on API objects that may be missing.
 ///
 /// Simplified: for speed, the API access volume is assumed to be always available.
-pub(super) fn reads_sources(volume: &Volume) -> bool {
+pub(super) fn needs_api_objects(volume: &Volume) -> bool {
     let files = volume.config_map.is_some() || volume.secret.is_some();
     let any = files || volume.projected.is_some() || uses_claim(volume);
     any && !volume.name.starts_with(API_ACCESS_PREFIX)
@@ -69,7 +69,7 @@ fn pending_mounts(spec: &PodSpec) -> Vec<PendingMount> {
     };
     let mounted: Vec<&Str> = spec.mounted_volumes().map(|volume| &volume.name).collect();
     let needs = |(index, volume): &(usize, &Volume)| {
-        reads_sources(volume) || mount_error(spec, *index).is_some()
+        needs_api_objects(volume) || mount_error(spec, *index).is_some()
     };
     let all = spec.volumes.iter().enumerate().filter(needs);
     let used = all.filter(|(_, volume)| mounted.contains(&&volume.name));
@@ -108,8 +108,8 @@ fn check_items(
     optional: Option<bool>,
 ) -> Result<(), ConfigLookupError> {
     let object = view.object((kind, name), optional)?;
-    let has = |item: &&KeyToPath| object.is_some_and(|object| has_key(object, &item.key));
-    let missing = items.iter().find(|item| !has(item)).filter(|_| optional != Some(true));
+    let key_exists = |item: &&KeyToPath| object.is_some_and(|object| has_key(object, &item.key));
+    let missing = items.iter().find(|item| !key_exists(item)).filter(|_| optional != Some(true));
     let Some(KeyToPath { key, .. }) = missing else { return Ok(()) };
     Err(ConfigLookupError::Failed(if kind == Kind::ConfigMap {
         format!("configmap references non-existent config key: {key}")
@@ -161,7 +161,7 @@ impl WorkerContext {
     /// Mounts a pod's volumes, then creates its sandbox.
     pub(super) fn mount_volumes(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let has_untyped = worker.pod.spec.rest.get("volumes").is_some();
-        if has_untyped || worker.pod.spec.volumes.iter().any(reads_sources) {
+        if has_untyped || worker.pod.spec.volumes.iter().any(needs_api_objects) {
             let spec = &worker.pod.clone().spec;
             let extra = worker.extra_mut();
             if extra.mounts.is_empty() {
@@ -200,7 +200,7 @@ impl WorkerContext {
                     }
                 }
                 Err(ConfigLookupError::Failed(error)) => {
-                    worker.extra_mut().mounts[index] = mount.backed_off(now);
+                    worker.extra_mut().mounts[index] = mount.with_next_backoff(now);
                     let message = mount_error_message(volume, &error);
                     self.record_event(cx, &pod, EventDetails::warning("FailedMount", message));
                 }
@@ -209,7 +209,7 @@ impl WorkerContext {
                     let timed_out = now.since(since) >= pvc_mount_checks::ATTACH_TIMEOUT;
                     let waiting_since = Some(if timed_out { now } else { since });
                     worker.extra_mut().mounts[index] =
-                        PendingMount { waiting_since, ..mount.backed_off(now) };
+                        PendingMount { waiting_since, ..mount.with_next_backoff(now) };
                     if timed_out {
                         let message = pvc_mount_checks::attach_timeout_message(&volume.name);
                         self.record_event(cx, &pod, EventDetails::warning("FailedMount", message));

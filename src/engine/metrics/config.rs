@@ -4,13 +4,12 @@ use crate::kernel::Span;
 use crate::setting;
 use crate::wire::setting_definition::Setting;
 
-/// The configuration of the metrics server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
     /// The scrape interval. Default: 15 s, as in the project's manifest (the binary's default is 60 s).
     /// Source: kubernetes-sigs/metrics-server:manifests/base/deployment.yaml.
     pub metric_resolution: Span,
-    /// How long a kubelet may take to answer. Default: 10 s.
+    /// The timeout for a kubelet scrape. Default: 10 s.
     /// Source: kubernetes-sigs/metrics-server:cmd/metrics-server/app/options/kubelet_client.go.
     pub kubelet_request_timeout: Span,
 }
@@ -21,7 +20,7 @@ impl Default for Config {
     }
 }
 
-/// The flags by name.
+/// The settings that a scenario can override.
 pub const SETTINGS: &[Setting<Config>] = &[
     setting!(
         Config,

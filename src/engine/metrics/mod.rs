@@ -7,9 +7,9 @@
 //! It also acts as the adapter for custom and external metrics (Prometheus adapter, KEDA), and serves the
 //! values that were last set from outside.
 //!
-//! Simplified: it is given the list of kubelets instead of watching Nodes; it takes the kubelets'
-//! averages as they are, where upstream subtracts two readings of a counter; it answers the
-//! controller manager directly, where upstream is reached through the API server.
+//! Simplified: it has a fixed list of kubelets instead of watching Nodes, uses their averages instead of
+//! computing rates from counters, and responds to the controller manager directly instead of through the API
+//! server.
 //!
 //! Source: kubernetes-sigs/metrics-server:pkg/scraper/scraper.go, pkg/storage/pod.go.
 //!
@@ -33,7 +33,7 @@ use crate::wire::metrics_server_messages::{
 pub use config::{Config, SETTINGS};
 pub(crate) use shared_workload_cpu::{ContainerLoad, WorkloadLoad};
 
-/// The metrics server's process.
+/// The metrics server actor.
 #[derive(Clone, Debug)]
 pub struct MetricsServer {
     config: Config,
@@ -85,10 +85,9 @@ impl MetricsServer {
         self.scrape_timer.stop();
     }
 
-    /// Handles a message or a timer.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: MetricsIn) {
         match msg {
-            // It has no API client: see the header.
+            // The metrics server has no API client; see the module documentation.
             MetricsIn::Api(_) | MetricsIn::Client(_) => {}
             MetricsIn::Samples { node, samples } => {
                 self.windows.insert(node, NodeSamples { at: cx.now(), samples });
@@ -124,7 +123,7 @@ impl MetricsServer {
         }
     }
 
-    /// When a node's kubelet last answered, while its samples are still served.
+    /// The time of the node's last successful scrape, unless its samples have expired.
     #[doc(hidden)]
     pub fn scraped_at(&self, node: &str, now: SimTime) -> Option<SimTime> {
         let window = self.windows.get(&Str::from(node))?;
@@ -183,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn a_query_is_answered_with_the_samples_of_its_pods_only() {
+    fn query_returns_only_the_requested_pods() {
         let pods = [location("b", "n1"), location("c", "n1"), location("a", "n2")];
         let usage = server().usage(SimTime::from_secs(40), 7, &pods);
         assert_eq!(usage.id, 7);

@@ -1,18 +1,17 @@
 //! Workload-level CPU load, divided equally among the workload's pods.
 //!
-//! A cluster dump tells how much CPU the pods of an autoscaled workload used, but not which requests caused
-//! it. That work remains when pods are removed or replaced.
+//! A cluster dump records the CPU usage of an autoscaled workload, but not the requests that caused it. This
+//! load persists when pods are removed or replaced.
 //!
 //! Simplified: the load appears in the metrics only, so it does not slow the scenario's own requests down.
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::wire::metrics_server_messages::TimestampedSample;
 
-/// How much of `generateName` a generated name keeps, and the length of such a name when it was cut.
+/// The maximum length of a `generateName` prefix, and of the generated name.
 /// Source: kubernetes/apiserver:pkg/storage/names/generate.go `MaxGeneratedNameLength`.
-const TRUNCATED: (usize, usize) = (58, 63);
+const MAX_NAME_LENGTHS: (usize, usize) = (58, 63);
 
-/// The load of one workload.
 #[derive(Clone, Debug)]
 pub(crate) struct WorkloadLoad {
     pub(crate) kind: Kind,
@@ -24,25 +23,27 @@ pub(crate) struct WorkloadLoad {
 #[derive(Clone, Debug)]
 pub(crate) struct ContainerLoad {
     pub(crate) name: Str,
-    /// \[thousandths of a CPU\]
+    /// In millicores.
     pub(crate) total_milli: u64,
-    /// The limit per pod \[thousandths of a CPU\].
+    /// The limit per pod, in millicores.
     pub(crate) limit_milli: u64,
 }
 
 impl WorkloadLoad {
-    /// Whether a pod is named like those of the workload; a query carries neither labels nor owners.
+    /// Matches by name, because a query includes neither labels nor owners.
     fn matches_pod_name(&self, pod: &str) -> bool {
         let name = self.key.name.as_str();
-        if pod.len() == TRUNCATED.1 && name.get(..TRUNCATED.0) == pod.get(..TRUNCATED.0) {
+        if pod.len() == MAX_NAME_LENGTHS.1
+            && name.get(..MAX_NAME_LENGTHS.0) == pod.get(..MAX_NAME_LENGTHS.0)
+        {
             return true;
         }
         let Some(rest) = pod.strip_prefix(name).and_then(|rest| rest.strip_prefix('-')) else {
             return false;
         };
-        // The pods of a Deployment have the hash of their template before their own suffix.
+        // A Deployment's pod names include the template hash before the random suffix.
         let dashes = usize::from(self.kind == Kind::Deployment);
-        rest.matches('-').count() == dashes || pod.len() == TRUNCATED.1
+        rest.matches('-').count() == dashes || pod.len() == MAX_NAME_LENGTHS.1
     }
 }
 

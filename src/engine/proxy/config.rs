@@ -10,28 +10,28 @@ use crate::wire::setting_definition::{Setting, SettingValue, read_from};
 pub struct Config {
     /// The proxy mode and load-balancing algorithm. Default: iptables, random.
     pub balancing: Balancing,
-    /// Rules are not written more often than this. Default: 1 s.
+    /// The minimum interval between rule syncs. Default: 1 s.
     pub min_sync_period: Span,
     /// The number of syncs allowed in a burst. Default: 2.
     pub sync_burst: u64,
-    /// Calls per second. Default: 5.
+    /// The API request rate limit, per second. Default: 5.
     pub api_qps: u32,
     /// The burst limit for API calls. Default: 10.
     pub api_burst: u32,
-    /// Time of one `iptables-restore`. Default: 10 ms.
+    /// The base duration of `iptables-restore`. Default: 10 ms.
     /// Simplified: since 1.28 only the chains of Services that changed are written.
     pub restore_base: Span,
-    /// More time for each endpoint that is written. Default: 20 µs. Simplified.
+    /// The additional duration per endpoint written. Default: 20 µs. Simplified.
     pub restore_per_endpoint: Span,
     /// The CNI plugin. Default: Calico, which enforces network policies.
     pub network_plugin: NetworkPlugin,
-    /// Proxies of one cluster start within this time of each other. Default: 1 s. Simplified.
+    /// The maximum random startup delay of a proxy. Default: 1 s. Simplified.
     pub start_spread: Span,
 }
 
 /// The CNI plugin that provides the pod network.
 ///
-/// Simplified: they differ in nothing but whether they enforce network policies.
+/// Simplified: plugins differ only in whether they enforce network policies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NetworkPlugin {
     /// Enforces network policies.
@@ -42,7 +42,7 @@ pub enum NetworkPlugin {
 }
 
 impl NetworkPlugin {
-    /// Whether network policies have an effect.
+    /// Whether the plugin enforces network policies.
     pub const fn enforces(self) -> bool {
         matches!(self, NetworkPlugin::Calico)
     }
@@ -80,7 +80,7 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Sets the minimum sync period if the proxy runs in `mode`: each mode has a field of its own upstream.
+    /// Applies only if the proxy runs in `mode`, since upstream has a separate field per mode.
     fn set_min_sync_period(&mut self, mode: ProxyMode, text: &str) -> Result<(), &'static str> {
         let period = read_from(text, "at least 0s", &[])?;
         if self.balancing.mode == mode {

@@ -1,7 +1,7 @@
 //! The object cache of the Gateway API controllers whose pods run on this node.
 //!
-//! Simplified: each pod of a controller watches these objects itself. Here it reads what the node's
-//! kube-proxy has written, as long as its own account may list them (`runtime::in_pod_informers`).
+//! Simplified: upstream, each controller pod watches these objects. Here it reads the node's kube-proxy
+//! cache, provided that its service account may list them (`runtime::in_pod_informers`).
 
 use std::sync::Arc;
 
@@ -20,14 +20,13 @@ pub(super) const KINDS: [(InformerId, Kind); 4] = [
     (InformerId(9), HTTP_ROUTE),
     (InformerId(10), REFERENCE_GRANT),
 ];
-/// A listener may choose routes by the labels of their namespaces.
+/// Needed because a listener can select routes by namespace labels.
 const NAMESPACES: InformerId = InformerId(11);
 
 pub(super) fn is_gateway_informer(informer: InformerId) -> bool {
     informer == NAMESPACES || KINDS.iter().any(|(id, _)| *id == informer)
 }
 
-/// The objects of the Gateway API.
 #[derive(Clone, Debug)]
 pub(super) struct GatewayCache {
     pub(super) namespaces: Informer<Namespace>,
@@ -48,7 +47,6 @@ impl Default for GatewayCache {
 }
 
 impl GatewayCache {
-    /// Whether all first lists have arrived.
     pub(super) fn has_synced(&self) -> bool {
         self.namespaces.has_synced() && self.trackers.iter().all(VersionTracker::has_synced)
     }
@@ -63,7 +61,7 @@ impl GatewayCache {
     }
 
     /// Applies watch events. Returns whether routing may have changed.
-    pub(super) fn apply_feed(
+    pub(super) fn apply_update(
         &mut self,
         informer: InformerId,
         feed: InformerUpdate,

@@ -1,7 +1,7 @@
 //! The object cache of the ingress controllers whose pods run on this node.
 //!
-//! Simplified: each pod of a controller watches Ingresses itself. Here it reads what the node's kube-proxy
-//! has written, as long as its own account may list them (`runtime::in_pod_informers`).
+//! Simplified: upstream, each controller pod watches Ingresses. Here it reads the node's kube-proxy cache,
+//! provided that its service account may list them (`runtime::in_pod_informers`).
 
 use std::sync::Arc;
 
@@ -13,7 +13,6 @@ use super::object_version_tracker::{VersionFingerprint, VersionTracker};
 pub(super) const INGRESSES: InformerId = InformerId(5);
 pub(super) const CLASSES: InformerId = InformerId(6);
 
-/// Ingresses and their classes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct IngressCache {
     ingresses: VersionTracker,
@@ -23,7 +22,6 @@ pub(super) struct IngressCache {
 }
 
 impl IngressCache {
-    /// Whether both first lists have arrived.
     pub(super) fn has_synced(&self) -> bool {
         self.ingresses.has_synced() && self.classes.has_synced()
     }
@@ -38,7 +36,7 @@ impl IngressCache {
     }
 
     /// Applies watch events. Returns whether they belong to this cache.
-    pub(super) fn apply_feed(
+    pub(super) fn apply_update(
         &mut self,
         informer: InformerId,
         feed: InformerUpdate,

@@ -15,12 +15,12 @@ use super::service_cache::{ProxyCache, RuleChanges};
 
 /// The number of memoized transitions. Proxies receive the same events within milliseconds, for two kinds and
 /// from several API servers.
-const STEPS_MAX: usize = 32;
+const MAX_TRANSITIONS: usize = 32;
 
 /// The most recent cache transitions, newest first.
 #[derive(Clone, Debug, Default)]
 pub struct CacheUpdateMemo {
-    steps: VecDeque<CacheTransition>,
+    transitions: VecDeque<CacheTransition>,
     /// If set, each proxy computes its own updates.
     disabled: bool,
 }
@@ -46,7 +46,7 @@ impl CacheUpdateMemo {
         before: &Arc<ProxyCache>,
         update: (InformerId, InformerUpdate),
     ) -> (Arc<ProxyCache>, Arc<RuleChanges>) {
-        let hit = self.steps.iter().find(|step| {
+        let hit = self.transitions.iter().find(|step| {
             let same = Arc::ptr_eq(&step.before, before);
             (same || step.before.is_unsynced() && before.is_unsynced())
                 && is_same_update(&step.update, &update)
@@ -55,16 +55,16 @@ impl CacheUpdateMemo {
             return (step.after.clone(), step.changed.clone());
         }
         let mut after = ProxyCache::clone(before);
-        let changed = Arc::new(after.apply_feed(update.0, update.1.clone()));
+        let changed = Arc::new(after.apply_update(update.0, update.1.clone()));
         // Another proxy may have reached the same state differently, such as by a later list.
-        let others = self.steps.iter().map(|step| &step.after);
+        let others = self.transitions.iter().map(|step| &step.after);
         let same = others.into_iter().find(|other| other.has_same_objects(&after)).cloned();
         let after = same.unwrap_or_else(|| Arc::new(after));
-        self.steps.truncate(STEPS_MAX - 1);
+        self.transitions.truncate(MAX_TRANSITIONS - 1);
         let step = CacheTransition { before: before.clone(), update, after, changed };
         let result = (step.after.clone(), step.changed.clone());
         if !self.disabled {
-            self.steps.push_front(step);
+            self.transitions.push_front(step);
         }
         result
     }

@@ -5,14 +5,14 @@
 //!
 //! A change to one slice reaches the proxies of all nodes, so results are computed once and shared:
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `service_cache` | a proxy's cache and the rules derived from it |
 //! | `memoized_cache_updates` | recent cache updates, shared with proxies that get the same events |
-//! | `network_policy_cache` `object_version_tracker` | the network agent beside the proxy: network policies |
+//! | `network_policy_cache` `object_version_tracker` | the network agent's NetworkPolicy cache |
 //! | `pod_api_relay` | API requests of programs in the node's pods |
 //! | `ingress_controller_cache` `gateway_controller_cache` | caches of the node's ingress and Gateway controllers |
-//! | `config` | the flags |
+//! | `config` | configuration |
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire, client
@@ -80,14 +80,15 @@ pub struct Proxy {
     started: bool,
     /// Whether the first full sync is done.
     initialized: bool,
-    /// When the next sync would be due at the even pace of `minSyncPeriod`.
+    /// The earliest time of the next sync under `minSyncPeriod`, ignoring bursts.
     next_paced_sync: SimTime,
     /// When the last sync finishes.
     busy_until: SimTime,
 }
 
 impl Proxy {
-    /// The proxy of `node`, whose rules go to `machine`; it reaches the API through `balancer`.
+    /// Creates the proxy for `node`. It writes rules to `machine` and connects to the API server through
+    /// `balancer`.
     pub fn new(config: Arc<Config>, node: Str, (machine, balancer): (Slot, Slot)) -> Self {
         let client = ClientConfig::of_account(ACCOUNT).limited_to(config.api_qps, config.api_burst);
         Proxy {
@@ -183,7 +184,7 @@ impl Proxy {
         self.schedule_sync(cx);
     }
 
-    /// The process dies; the rules in the kernel stay.
+    /// Kills the process. The rules remain in the kernel.
     pub fn crash(&mut self) {
         self.client.crash();
         self.cache = Arc::default();
@@ -275,9 +276,9 @@ impl Proxy {
         }
     }
 
-    /// Writes the rules of the Services that changed after `wait`, or all of them the first time.
+    /// After `wait`, writes the rules of the changed Services, or all rules on the first sync.
     ///
-    /// The machine gets all rules in any case: they are the same for all nodes, and shared.
+    /// The machine always receives the full rule set, which all nodes share.
     fn sync_rules(&mut self, cx: &mut Cx<'_>, wait: Span) {
         let begins = (cx.now() + wait).max(self.busy_until);
         self.next_paced_sync =
@@ -289,9 +290,9 @@ impl Proxy {
             self.cache.rules.endpoints()
         };
         self.record_rule_changes(cx, &changed);
-        let took = self.config.restore_base
+        let duration = self.config.restore_base
             + self.config.restore_per_endpoint.saturating_mul(endpoints as u64);
-        self.busy_until = begins + took;
+        self.busy_until = begins + duration;
         let rules = self.cache.rules.clone();
         cx.hand_over(self.machine, self.busy_until.since(cx.now()), RuntimeIn::Rules(rules));
     }

@@ -1,4 +1,4 @@
-//! The network agent's cache: the cluster's pods and namespaces, and the NetworkPolicies over them.
+//! The network agent's cache of pods, namespaces and NetworkPolicies.
 //!
 //! Simplified: an agent such as Calico's Felix is a separate process on each node, with its own account. Here
 //! it is part of kube-proxy and writes its rules in the same sync.
@@ -37,7 +37,6 @@ impl Default for NetworkPolicyCache {
 }
 
 impl NetworkPolicyCache {
-    /// Whether all first lists have arrived.
     pub(super) fn has_synced(&self) -> bool {
         self.tracker.has_synced() && self.pods.has_synced() && self.namespaces.has_synced()
     }
@@ -52,7 +51,7 @@ impl NetworkPolicyCache {
     }
 
     /// Applies watch events. Returns whether the allowed connections may have changed.
-    pub(super) fn apply_feed(
+    pub(super) fn apply_update(
         &mut self,
         informer: InformerId,
         feed: InformerUpdate,
@@ -93,7 +92,7 @@ impl NetworkPolicyCache {
     }
 }
 
-/// The version of an object; 0 when there is none.
+/// Returns 0 for a missing object.
 pub(super) fn resource_version<R: Resource>(object: Option<&R>) -> u64 {
     object.map_or(0, |object| object.meta().resource_version)
 }

@@ -26,7 +26,6 @@ fn hash_version(version: u64) -> u64 {
 pub(super) struct VersionTracker(Option<SortedMap<ObjectKey, u64>>);
 
 impl VersionTracker {
-    /// Whether the first list has arrived.
     pub(super) fn has_synced(&self) -> bool {
         self.0.is_some()
     }

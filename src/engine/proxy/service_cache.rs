@@ -35,7 +35,7 @@ pub(super) struct ProxyCache {
 /// The rules affected by a cache update.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RuleChanges {
-    /// Sorted.
+    /// In sorted order.
     pub(super) services: Vec<ObjectKey>,
     /// The total number of endpoints of these Services.
     pub(super) endpoints: usize,
@@ -65,7 +65,6 @@ impl Default for ProxyCache {
 }
 
 impl ProxyCache {
-    /// Whether both first lists have arrived.
     pub(super) fn has_synced(&self) -> bool {
         self.services.has_synced() && self.slices.has_synced()
     }
@@ -92,7 +91,11 @@ impl ProxyCache {
             && self.gateways.has_same_objects(&other.gateways)
     }
 
-    pub(super) fn apply_feed(&mut self, informer: InformerId, feed: InformerUpdate) -> RuleChanges {
+    pub(super) fn apply_update(
+        &mut self,
+        informer: InformerId,
+        feed: InformerUpdate,
+    ) -> RuleChanges {
         let (mut services, mut policies) = (OrderedSet::new(), false);
         let (mut ingress_rules, mut gateways) = (false, false);
         let mut fingerprint = VersionFingerprint(self.rules.mark());
@@ -116,12 +119,12 @@ impl ProxyCache {
                 }
             }
             INGRESSES | CLASSES => {
-                ingress_rules = self.ingresses.apply_feed(informer, feed, &mut fingerprint)
+                ingress_rules = self.ingresses.apply_update(informer, feed, &mut fingerprint)
             }
             informer if gateway_controller_cache::is_gateway_informer(informer) => {
-                gateways = self.gateways.apply_feed(informer, feed, &mut fingerprint);
+                gateways = self.gateways.apply_update(informer, feed, &mut fingerprint);
             }
-            InformerId(_) => policies = self.agent.apply_feed(informer, feed, &mut fingerprint),
+            InformerId(_) => policies = self.agent.apply_update(informer, feed, &mut fingerprint),
         }
         let mut rules = ProxyRules::clone(&self.rules);
         rules.set_mark(fingerprint.0);
@@ -136,7 +139,7 @@ impl ProxyCache {
         }
         let mut endpoints = 0;
         for key in &services {
-            let updated = self.rules_of(key);
+            let updated = self.service_rules(key);
             endpoints += updated.as_ref().map_or(0, |updated| updated.endpoints);
             rules.set(key, updated);
         }
@@ -155,7 +158,7 @@ impl ProxyCache {
         services: &mut OrderedSet<ObjectKey>,
     ) {
         let (before, after) =
-            (old.as_deref().and_then(service_of), new.as_deref().and_then(service_of));
+            (old.as_deref().and_then(owning_service), new.as_deref().and_then(owning_service));
         if before != after
             && let (Some(service), Some(old)) = (before, old)
         {
@@ -180,11 +183,11 @@ impl ProxyCache {
         services.insert(service);
     }
 
-    /// The rules of one Service; none when there is no such Service.
+    /// Returns `None` if the Service does not exist.
     ///
     /// Simplified: real headless and ExternalName Services have no rules and are resolved by DNS. Here rules
     /// model that lookup.
-    fn rules_of(&self, key: &ObjectKey) -> Option<ServiceRules> {
+    fn service_rules(&self, key: &ObjectKey) -> Option<ServiceRules> {
         let service = self.services.get(key).cloned()?;
         let slices =
             self.slices_by_service.get(key).map(|slices| Vec::clone(slices)).unwrap_or_default();
@@ -205,8 +208,7 @@ fn search_slices(slices: &[Arc<EndpointSlice>], slice: &EndpointSlice) -> Result
     slices.binary_search_by(|other| other.metadata.name.cmp(&slice.metadata.name))
 }
 
-/// The Service that a slice belongs to.
-fn service_of(slice: &EndpointSlice) -> Option<ObjectKey> {
+fn owning_service(slice: &EndpointSlice) -> Option<ObjectKey> {
     let name = slice.metadata.labels.get(&SERVICE_NAME_LABEL)?;
     Some(ObjectKey { namespace: slice.metadata.namespace.clone(), name: name.clone() })
 }

@@ -1,6 +1,6 @@
-//! The bug switches of the Raft node: classic mistakes, off by default, that checkers must find.
+//! Injectable Raft bugs: classic implementation mistakes, off by default, that the checkers must detect.
 //!
-//! The wrong code is in `node/bugs.rs`.
+//! They are implemented in `node/bugs.rs`.
 
 /// A deliberate bug that can be enabled in a node; see [`Options::bug`](super::Options::bug).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -12,26 +12,26 @@ pub enum Bug {
     VoteNotPersisted,
     /// A voter does not compare the candidate's log with its own.
     NoLogCheck,
-    /// A leader answers reads without confirming that it still leads.
+    /// A leader serves reads without confirming its leadership.
     ReadWithoutQuorum,
     /// A new leader serves reads before it has committed an entry of its own term.
     ReadBeforeCommit,
-    /// A follower cuts its log at every append, not only at a conflict.
+    /// A follower truncates its log on every append, not only on a conflict.
     TruncateOnAppend,
-    /// A follower takes the leader's commit index for entries that were not compared.
+    /// A follower applies the leader's commit index to entries not known to match the leader's log.
     CommitBeyondMatch,
-    /// A voter restarts its election timer when it refuses a vote, too.
+    /// A voter resets its election timer even when it rejects a vote request.
     ResetTimerOnRejectedVote,
     /// A leader accepts a membership change while another one is not applied yet.
     OverlappingConfigChanges,
     /// A follower installs every snapshot, even one that is older than its log.
     SnapshotOverwritesLog,
-    /// Heartbeats carry the caller's read context, so a late answer confirms a repeated request.
+    /// Heartbeats reuse the caller's read context, so a delayed response confirms a retried request.
     ReusedReadContext,
 }
 
 impl Bug {
-    /// Every switch.
+    /// All injectable bugs.
     pub const ALL: [Bug; 11] = [
         Self::CommitOldTerm,
         Self::VoteNotPersisted,
@@ -46,7 +46,7 @@ impl Bug {
         Self::ReusedReadContext,
     ];
 
-    /// The name by which a scenario switches it on.
+    /// The name that enables the bug in a scenario.
     pub const fn name(self) -> &'static str {
         match self {
             Self::CommitOldTerm => "commit-old-term",
@@ -63,7 +63,7 @@ impl Bug {
         }
     }
 
-    /// Finds a switch by its name.
+    /// Looks up a bug by name.
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|bug| bug.name() == name)
     }

@@ -1,4 +1,4 @@
-//! Membership changes as values, and the configuration that each one leads to.
+//! Membership changes and the resulting configurations.
 //!
 //! Source: dissertation 4.1 and 4.3; etcd-io/raft:raftpb/confchange.go `ConfChangeV2`,
 //! confchange/confchange.go `Changer`.
@@ -18,20 +18,20 @@ pub enum Change {
     Remove(NodeId),
 }
 
-/// Whether a change uses a joint configuration, and how that is left.
+/// Whether a change uses joint consensus, and how the joint configuration ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub enum Transition {
     /// One change takes effect directly; several behave as with `Implicit`.
     #[default]
     Auto,
-    /// Joint; the leader proposes to leave as soon as it has applied the change.
+    /// Uses joint consensus. The leader proposes leaving it as soon as it has applied the change.
     Implicit,
-    /// Joint until the application proposes [`ConfChange::leave_joint`].
+    /// Uses joint consensus until the application proposes [`ConfChange::leave_joint`].
     Explicit,
 }
 
-/// A change of the configuration, carried by one entry.
+/// A configuration change, stored in one log entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ConfChange {
@@ -42,7 +42,7 @@ pub struct ConfChange {
 }
 
 impl ConfChange {
-    /// Makes all `changes` in one step.
+    /// Creates a configuration change that applies all `changes` atomically.
     pub fn new(transition: Transition, changes: impl IntoIterator<Item = Change>) -> Self {
         Self { transition, changes: changes.into_iter().collect() }
     }

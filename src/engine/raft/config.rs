@@ -1,7 +1,7 @@
-//! The configuration of one Raft node: each default once, with its source.
+//! The configuration of a Raft node, and its defaults.
 //!
-//! All times are ticks: the node has no clock. etcd calls `tick` every 100 ms, so that ten ticks
-//! are its election time-out of one second.
+//! All durations are in ticks, since the node has no clock. etcd calls `tick` every 100 ms, so its one-second
+//! election timeout is ten ticks.
 
 use super::log_value_types::{Bytes, NodeId};
 
@@ -33,9 +33,9 @@ pub const MAX_UNCOMMITTED_SIZE: Bytes = Bytes::MAX;
 /// The configuration of one Raft node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Config {
-    /// This node's own identity.
+    /// This node's ID.
     pub id: NodeId,
-    /// The election time-out E \[ticks\]; by default a node waits E ..= 2E-1.
+    /// The election timeout E, in ticks. By default it is randomized within E ..= 2E-1.
     ///
     /// Must exceed `heartbeat_tick`.
     pub election_tick: u32,
@@ -45,14 +45,14 @@ pub struct Config {
     pub max_size_per_msg: Bytes,
     /// The maximum number of in-flight append messages per follower, at least 1.
     pub max_inflight_msgs: usize,
-    /// Uncommitted payload above which proposals are dropped \[B\]; one entry always fits.
+    /// The uncommitted bytes above which proposals are dropped. One entry is always allowed.
     pub max_uncommitted_size: Bytes,
-    /// Ask whether an election could be won before raising the term (dissertation 9.6).
+    /// Whether to run a pre-vote before incrementing the term (dissertation 9.6).
     ///
     /// Default: true, as etcd since 3.5.
     pub pre_vote: bool,
-    /// A leader without contact to a majority steps down, and a voter that heard a leader within
-    /// E ticks ignores candidates (dissertation 6.2 and 4.2.3).
+    /// Whether a leader steps down when it loses contact with a quorum, and a voter ignores candidates for E
+    /// ticks after a leader's message (dissertation 6.2 and 4.2.3).
     ///
     /// Default: true, etcd never turns it off.
     pub check_quorum: bool,

@@ -17,7 +17,7 @@ use super::log_value_types::Index;
 pub enum ProgressState {
     /// The match index is unknown, so one append is sent at a time.
     Probe,
-    /// The match point is known: appends are sent ahead of their acknowledgements.
+    /// The match index is known, so appends are pipelined.
     Replicate,
     /// A snapshot up to `pending` is in flight, so appends are paused.
     Snapshot {
@@ -43,20 +43,20 @@ pub(super) enum AppendDue {
     No,
     /// Send if there are entries to send.
     IfEntries,
-    /// Send even without entries: the commit index moved, or a probe is wanted.
+    /// Send even an empty append, to propagate the commit index or to probe.
     Always,
 }
 
 /// The leader's view of one member, itself included.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Progress {
-    /// The last index known to be on that member's disk and equal to the leader's.
+    /// The highest index known to be replicated and persisted on the member.
     pub matched: Index,
     /// The next index to send.
     pub next: Index,
     /// The replication state.
     pub state: ProgressState,
-    /// Whether it has answered anything since the last quorum check.
+    /// Whether the member has responded since the last quorum check.
     pub recent_active: bool,
     pub(super) due: AppendDue,
     paused: bool,
@@ -140,14 +140,13 @@ impl Progress {
         self.paused = true;
     }
 
-    /// The follower answered a heartbeat, so a paused stream may try once more.
+    /// Unpauses replication after a heartbeat response.
     pub(super) fn resume(&mut self) {
         self.paused = false;
     }
 
-    /// Notes that `count` entries and the commit index `commit` were sent.
     pub(super) fn record_sent_entries(&mut self, count: Index, commit: Index) {
-        // A probe leaves `next` where it is, but its entries can be committed all the same.
+        // A probe does not advance `next`, but its entries can still be committed.
         self.sent_commit = self.sent_commit.max(commit.min(self.next - 1 + count));
         match self.state {
             ProgressState::Probe => self.paused = count > 0,
@@ -182,7 +181,7 @@ impl Progress {
         true
     }
 
-    /// Frees the window up to an acknowledged index.
+    /// Releases the in-flight appends up to an acknowledged index.
     pub(super) fn free_inflight(&mut self, index: Index) {
         while self.inflight.front().is_some_and(|last| *last <= index) {
             self.inflight.pop_front();

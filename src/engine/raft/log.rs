@@ -20,7 +20,6 @@ use super::log_value_types::{
 };
 use super::quorum::VoterSet;
 
-/// The log of one member.
 #[derive(Debug, Clone)]
 pub(super) struct RaftLog<D, S> {
     snapshot: Option<Snapshot<S>>,
@@ -46,14 +45,14 @@ enum IncomingSnapshot {
 pub(super) struct AppendOutcome {
     /// The last entry that is now known to match the leader's log.
     pub(super) matched: Index,
-    /// The first entry thrown away because it conflicted.
+    /// The first index truncated because of a conflict.
     pub(super) truncated: Option<Index>,
-    /// The first entry that is new here; everything from it on was appended.
+    /// The first newly appended index.
     pub(super) first_new: Option<Index>,
 }
 
 impl<D: Data, S: Clone> RaftLog<D, S> {
-    /// Rebuilds the log from what the disk kept; both may be empty for a new member.
+    /// Rebuilds the log from the persisted snapshot and entries. Both may be empty for a new member.
     ///
     /// Errors: a message if the entries are not consecutive or end before the commit index.
     pub(super) fn restart(
@@ -63,20 +62,20 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         applied: Index,
     ) -> Result<Self, &'static str> {
         let at = snapshot.as_ref().map_or(Position::default(), |snapshot| snapshot.position);
-        // The disk may keep entries from before its snapshot, for followers that lag a little.
-        // The term just below them is not recorded, so the first of them becomes the floor.
+        // Storage may retain entries older than its snapshot for slow followers. The preceding term is
+        // unknown, so the first such entry becomes the compaction boundary.
         let mut entries = entries;
-        let floor = match entries.front() {
+        let compacted = match entries.front() {
             Some(first) if first.index > at.index + 1 => return Err("the log starts after a gap"),
             Some(first) if first.index <= at.index => {
-                let floor = first.position();
+                let compacted = first.position();
                 entries.pop_front();
-                floor
+                compacted
             }
             Some(_) | None => at,
         };
-        let consecutive = (floor.index + 1..).zip(&entries).all(|(index, e)| e.index == index);
-        let last = entries.back().map_or(floor.index, |entry| entry.index);
+        let consecutive = (compacted.index + 1..).zip(&entries).all(|(index, e)| e.index == index);
+        let last = entries.back().map_or(compacted.index, |entry| entry.index);
         if !consecutive {
             return Err("the log has a hole");
         }
@@ -85,7 +84,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         }
         Ok(Self {
             snapshot,
-            floor,
+            floor: compacted,
             entries,
             incoming: IncomingSnapshot::Nothing,
             handed: last,
@@ -108,7 +107,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         self.stable
     }
 
-    /// The first index that can still be sent as an entry.
+    /// The first uncompacted index.
     pub(super) fn first_index(&self) -> Index {
         self.floor.index + 1
     }
@@ -166,7 +165,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         (other.term, other.index) >= (last.term, last.index)
     }
 
-    /// Appends one entry of a leader to its own log.
+    /// Appends an entry to the leader's own log.
     pub(super) fn append(&mut self, term: Term, payload: Payload<D>) -> Index {
         let index = self.last().index + 1;
         self.entries.push_back(Entry { term, index, payload });
@@ -175,8 +174,8 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
 
     /// Appends the leader's entries if this log contains `prev`.
     ///
-    /// Entries that are already here are skipped, so that an old, reordered message cannot
-    /// shorten the log: only a real conflict truncates (Raft paper, figure 2, step 3).
+    /// Existing entries are skipped, so a stale or reordered message cannot shorten the log. Only a conflict
+    /// truncates (Raft paper, figure 2, step 3).
     pub(super) fn try_append(
         &mut self,
         prev: Position,
@@ -209,8 +208,8 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
 
     /// Finds the last position at or before `index` whose term is not above `term`.
     ///
-    /// Both sides of a rejected append use it to skip whole terms that cannot match (paper 5.3,
-    /// the optimisation at the end). An unknown term, below the floor, is reported as 0.
+    /// Leader and follower use it after a rejected append to skip terms that cannot match (end of paper
+    /// section 5.3). A compacted entry's term is reported as 0.
     pub(super) fn find_conflict_by_term(&self, index: Index, term: Term) -> Position {
         let mut index = index;
         loop {
@@ -224,7 +223,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         }
     }
 
-    /// Copies entries from `from` on, at least one and then as many as fit in `max` bytes.
+    /// Copies up to `max` bytes of entries starting at `from`, but at least one entry.
     pub(super) fn slice(&self, from: Index, max: Bytes) -> Entries<D> {
         if from > self.last().index {
             return Arc::from([]);
@@ -234,7 +233,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         self.entries.range(start..end).cloned().collect()
     }
 
-    /// The end of the run of entries that starts at `start` and holds at most `max` bytes.
+    /// The end offset of a batch that begins at `start` and holds at most `max` bytes.
     fn limit_by_size(&self, start: usize, end: usize, max: Bytes) -> usize {
         let mut size: Bytes = 0;
         let fits = self.entries.range(start..end).take_while(|entry| {
@@ -283,12 +282,12 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         (snapshot, self.entries.range(start..).cloned().collect())
     }
 
-    /// Notes that entries up to `index` are on disk.
+    /// Marks the entries up to `index` as persisted.
     pub(super) fn stable_to(&mut self, index: Index) {
         self.stable = self.stable.max(index.min(self.last().index));
     }
 
-    /// Notes that the leader's snapshot at `index` is on disk.
+    /// Marks the leader's snapshot at `index` as persisted.
     pub(super) fn snapshot_stable(&mut self, index: Index) {
         let latest = self.snapshot.as_ref().map(|snapshot| snapshot.position.index);
         if self.incoming == IncomingSnapshot::Writing && latest == Some(index) {
@@ -319,7 +318,6 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         taken
     }
 
-    /// Notes that the state machine has applied everything up to `index`.
     pub(super) fn applied_to(&mut self, index: Index) {
         assert!(index <= self.delivered, "only what was delivered can be applied");
         self.applied = self.applied.max(index);
@@ -333,7 +331,7 @@ impl<D: Data, S: Clone> RaftLog<D, S> {
         self.committed = snapshot.position.index;
         self.delivered = snapshot.position.index;
         self.handed = snapshot.position.index;
-        // Nothing of the new log is on disk before the snapshot itself is.
+        // No entry is stable until the snapshot is persisted.
         self.stable = 0;
         self.incoming = IncomingSnapshot::Unwritten;
         self.snapshot = Some(snapshot);

@@ -1,8 +1,6 @@
 //! The value types of a Raft log: terms, indexes, entries, snapshots and the hard state.
 //!
-//! These are plain values. Everything that is shared between members (entries in a message, the
-//! payload of an entry) is shared by reference counting and never changed in place, so that a
-//! clone of a whole cluster costs pointers.
+//! Entries and payloads are immutable and reference-counted, so cloning a cluster only copies pointers.
 
 use std::fmt;
 use std::sync::Arc;
@@ -27,7 +25,7 @@ pub type Term = u64;
 /// A log index. The first entry has index 1; 0 precedes the log.
 pub type Index = u64;
 
-/// The number of bytes of a payload, as the flow limits count them.
+/// A payload size in bytes, used for flow control.
 pub type Bytes = u64;
 
 /// The command type stored in log entries.
@@ -35,7 +33,7 @@ pub type Bytes = u64;
 /// Commands are opaque to the node, which only needs their size for flow control. Clones should be cheap, so
 /// real users wrap the command in an `Arc`.
 pub trait Data: Clone {
-    /// The size on the wire \[B\].
+    /// The encoded size in bytes.
     fn size(&self) -> Bytes;
 
     /// Whether this is a membership change. A leader accepts one at a time.
@@ -43,14 +41,14 @@ pub trait Data: Clone {
         false
     }
 
-    /// Whether it is the change that ends a joint configuration.
+    /// Whether this command leaves a joint configuration.
     fn leaves_joint(&self) -> bool {
         false
     }
 
-    /// The command that ends a joint configuration, for a leader to propose by itself.
+    /// The command that a leader proposes to leave a joint configuration automatically.
     ///
-    /// Without one, every joint configuration lasts until the application ends it.
+    /// If `None`, the application must leave the joint configuration explicitly.
     fn leave_joint() -> Option<Self> {
         None
     }
@@ -86,7 +84,7 @@ impl Data for u64 {
     }
 }
 
-/// A point in a log: an index and the term of the entry there.
+/// The index and term of a log entry.
 ///
 /// Two logs that share a position are identical up to it (the Log Matching Property), which is
 /// why one pair of numbers is enough to compare prefixes.
@@ -121,7 +119,7 @@ pub struct Entry<D> {
 }
 
 impl<D: Data> Entry<D> {
-    /// Counts the payload's bytes; an empty entry costs nothing.
+    /// The payload size in bytes; 0 for an empty entry.
     pub fn size(&self) -> Bytes {
         match &self.payload {
             Payload::Empty => 0,
@@ -149,7 +147,7 @@ impl<D> Entry<D> {
     }
 }
 
-/// A run of consecutive entries, shared by all messages that carry it.
+/// A batch of consecutive entries, shared between messages.
 pub type Entries<D> = Arc<[Entry<D>]>;
 
 /// A snapshot of the state machine, which replaces the log up to its position.
@@ -173,6 +171,6 @@ pub struct HardState {
     pub term: Term,
     /// The candidate voted for in that term.
     pub vote: Option<NodeId>,
-    /// The highest index it knew to be committed.
+    /// The highest index known to be committed.
     pub commit: Index,
 }

@@ -1,4 +1,4 @@
-//! The closed set of messages between Raft nodes.
+//! The messages that Raft nodes exchange.
 //!
 //! Each message carries its sender's term. The term is ignored in requests to the leader (`Propose`,
 //! `ReadIndex`), so a lagging follower can still forward them.
@@ -37,9 +37,9 @@ pub enum VoteKind {
 /// The content of a Raft message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Body<D, S> {
-    /// AppendEntries of the paper, with entries or empty (etcd's `MsgApp`).
+    /// The AppendEntries RPC, possibly with no entries (etcd's `MsgApp`).
     Append {
-        /// The entry just before the new ones; the follower must have exactly it.
+        /// The position preceding the new entries, which must match the follower's log.
         prev: Position,
         /// The new entries, consecutive from `prev.index + 1`.
         entries: Entries<D>,
@@ -51,7 +51,7 @@ pub enum Body<D, S> {
         /// The last matching index.
         index: Index,
     },
-    /// The follower lacks `rejected`, the leader's `prev`.
+    /// The follower's log does not match the leader's at index `rejected`.
     AppendRejected {
         /// The index whose term did not match.
         rejected: Index,
@@ -65,30 +65,30 @@ pub enum Body<D, S> {
         /// The number of read requests received in this term, if any awaits confirmation of leadership.
         context: Option<ReadContext>,
     },
-    /// The answer to a heartbeat.
+    /// The response to a heartbeat.
     HeartbeatResponse {
         /// The context of that heartbeat.
         context: Option<ReadContext>,
     },
-    /// RequestVote of the paper.
+    /// The RequestVote RPC.
     Vote {
         /// Vote or pre-vote.
         kind: VoteKind,
         /// The end of the candidate's log.
         last: Position,
-        /// Set when the old leader asked for this election: the vote lease does not apply.
+        /// Set for a leadership transfer, which bypasses the vote lease.
         transfer: bool,
     },
-    /// The answer to a vote request.
+    /// The response to a vote request.
     VoteResponse {
         /// Vote or pre-vote.
         kind: VoteKind,
-        /// Whether the voter agrees.
+        /// Whether the vote was granted.
         granted: bool,
     },
     /// InstallSnapshot: the follower needs entries that the leader no longer has.
     Snapshot(Snapshot<S>),
-    /// The leader asks its successor to campaign at once.
+    /// Instructs the transfer target to start an election immediately.
     TimeoutNow,
     /// A request, forwarded to the leader, to hand leadership to `to`.
     TransferLeader {

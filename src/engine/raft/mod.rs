@@ -18,16 +18,16 @@
 //!
 //! The API and the rules follow etcd-io/raft (`RawNode`); the code is original. There are three deliberate
 //! differences:
-//! - Jitter is an argument of `tick`, the only input that looks at the election time-out. It is
-//!   drawn at the first tick after each reset, so a call that resets needs no random number.
+//! - Jitter is an argument of `tick`, the only input that checks the election timeout. The timeout is
+//!   randomized at the first tick after each reset, so other calls need no random number.
 //! - Appends are sent when `ready` is called, so all proposals since the last call share one message per
 //!   follower.
 //! - A candidate becomes leader only after its own vote is persisted, even if it already has a majority.
 //!   Otherwise a crash could let it be elected twice in one term, with two different entries at one index.
 //!
-//! Members change one at a time or through a joint configuration ([`ConfChange`]), and may be
-//! learners. [`Options`] selects lease reads, the range of election time-outs and a [`Bug`].
-//! A node that finds the protocol broken stops instead of panicking ([`Node::failure`]).
+//! Membership changes are single or joint ([`ConfChange`]), and learners are supported. [`Options`] selects
+//! lease reads, the election timeout range and a [`Bug`]. On a protocol violation, a node stops instead of
+//! panicking ([`Node::failure`]).
 //!
 //! Simplified: writes may overlap and finish late, but they finish in order, and are acknowledged
 //! by calls, not by messages (upstream's asynchronous storage writes); inflight limits count

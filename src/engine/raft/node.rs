@@ -27,9 +27,9 @@ use super::ready::{Fact, ReadState, Role};
 use leader::LeaderState;
 use ready_output::WriteTracker;
 
-/// One member, as a pure state machine.
+/// A Raft member, implemented as a pure state machine.
 ///
-/// `D` is the command in an entry, `S` the state machine's image in a snapshot.
+/// `D` is the command type and `S` is the snapshot data type.
 #[derive(Debug, Clone)]
 pub struct Node<D, S> {
     config: Config,
@@ -42,7 +42,7 @@ pub struct Node<D, S> {
     log: RaftLog<D, S>,
     writes: WriteTracker,
     out: Outbox<D, S>,
-    /// Ticks for which a leader may still count on this member not to elect another.
+    /// The remaining ticks of the lease granted to the leader, during which this member does not vote.
     lease_promised: u32,
     failure: Option<&'static str>,
 }
@@ -56,7 +56,7 @@ enum RoleState {
     Leader(LeaderState),
 }
 
-/// Time in ticks. `timeout` is drawn by the first tick that needs it.
+/// Elapsed ticks. `timeout` is randomized lazily.
 #[derive(Debug, Clone, Copy, Default)]
 struct TickCounters {
     election_elapsed: u32,
@@ -93,7 +93,7 @@ pub enum Proposed {
 /// The reason why a proposal or read was dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ProposalDropped {
-    /// This member knows no leader.
+    /// There is no known leader.
     NoLeader,
     /// A leadership transfer is in progress.
     TransferInProgress,
@@ -102,18 +102,17 @@ pub enum ProposalDropped {
 }
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// Starts a member from its disk; a fresh disk makes a new member.
+    /// Starts a member from its storage. Empty storage creates a new member.
     ///
     /// Errors: a message if the configuration or the stored state is invalid.
     pub fn start(config: Config, disk: &Storage<D, S>) -> Result<Self, &'static str> {
         Self::restart(config, disk, 0)
     }
 
-    /// Starts a member whose state machine itself survived, with everything up to `applied`.
+    /// Restarts a member whose state machine has persisted the entries up to `applied`.
     ///
-    /// Entries up to there are not delivered again. An `applied` below the snapshot on disk means
-    /// that the state machine starts from that snapshot.
-    /// Errors: as `start`; also when the disk lacks entries that were applied.
+    /// Those entries are not delivered again. If `applied` is below the stored snapshot, the state machine
+    /// starts from the snapshot. Errors: as for `start`, or if applied entries are missing from storage.
     /// Source: etcd-io/raft:raft.go `Config.Applied`.
     pub fn restart(
         config: Config,
@@ -127,7 +126,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         let commit = hard_state.commit.max(applied);
         let log = RaftLog::restart(snapshot, disk.entries().clone(), commit, applied)?;
         Ok(Self {
-            // It may have answered a heartbeat just before it went down.
+            // The node may have acknowledged a heartbeat just before it crashed.
             lease_promised: if hard_state.term > 0 { config.election_tick } else { 0 },
             failure: None,
             config,
@@ -178,7 +177,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    /// The election time-out of this term and role, drawn when it is first needed.
+    /// Chosen lazily for the current term and role.
     fn randomized_election_timeout(&mut self, jitter: impl FnOnce(u32) -> u32) -> u32 {
         let election_tick = self.config.election_tick;
         let draw = || {
@@ -193,7 +192,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Handles a message from another member.
     pub fn step(&mut self, message: Message<D, S>) {
         let Message { from, term, body, .. } = message;
-        // The late answer of a removed member must not depose a leader with its term.
+        // The term in a removed member's delayed response must not depose the leader.
         // Source: etcd-io/raft:rawnode.go `ErrStepPeerNotFound`.
         let is_stray = body.is_response() && !self.voters.is_member(from);
         if self.failure.is_some() || is_stray || self.breaks_read_lease(&body) {
@@ -237,7 +236,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Compares the message's term with the local one. Returns whether to process the message.
     ///
-    /// Source: Raft paper 5.1: a stale message is refused, a newer term makes a follower.
+    /// Source: Raft paper 5.1: reject a stale term, and become a follower on a newer one.
     fn check_term(&mut self, from: NodeId, term: Term, body: &Body<D, S>) -> bool {
         if term > self.term {
             return self.handle_higher_term(from, term, body);
@@ -290,7 +289,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.voters.contains(self.config.id) && !self.log.awaits_snapshot()
     }
 
-    /// Enters a role, perhaps in a new term, with fresh timers.
+    /// Switches the role and term, and resets the timers.
     fn enter_role(&mut self, term: Term, state: RoleState) {
         let (role, leader, old_term) = (self.role(), self.leader(), self.term);
         if term != self.term {

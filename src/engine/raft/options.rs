@@ -1,16 +1,16 @@
-//! The optional behaviour of one Raft node: reads, the range of time-outs, removal, bug switches.
+//! Optional Raft node behavior: read mode, election timeout range, leader removal and injected bugs.
 
 use super::bugs::Bug;
 use super::config::Config;
 
-/// How a leader makes sure that it still leads before it answers a read.
+/// How a leader confirms its leadership before serving a read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub enum ReadOnly {
-    /// A quorum answers a heartbeat sent after the read arrived. Needs no clock.
+    /// A quorum must acknowledge a heartbeat sent after the read arrived. Does not rely on clocks.
     #[default]
     Safe,
-    /// A quorum has answered a heartbeat sent less than an election time-out ago.
+    /// A quorum must have acknowledged a heartbeat sent within the last election timeout.
     ///
     /// Safe only while all members tick at the same rate and none is paused.
     /// Source: dissertation 6.4.1; etcd-io/raft:raft.go `ReadOnlyLeaseBased`.
@@ -21,7 +21,7 @@ pub enum ReadOnly {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub enum ElectionTimer {
-    /// Every new term and every lost election. Only these and a campaign draw a new time-out.
+    /// Also reset on every new term and lost election. Only these and campaigns randomize the timeout again.
     ///
     /// Source: etcd-io/raft:raft.go `reset`.
     #[default]
@@ -38,7 +38,7 @@ pub enum ElectionTimer {
 pub struct Options {
     /// How reads are confirmed. `Lease` needs `check_quorum`, and all members must agree on it.
     pub read_only: ReadOnly,
-    /// The longest election time-out, inclusive \[ticks\]; the shortest is `election_tick`.
+    /// The maximum election timeout in ticks, inclusive. The minimum is `election_tick`.
     ///
     /// Default: none, which means 2E-1.
     pub max_election_tick: Option<u32>,
@@ -84,7 +84,7 @@ impl Options {
         }
     }
 
-    /// The number of different election time-outs.
+    /// The number of possible election timeout values.
     pub(super) fn timeout_choices(&self, config: &Config) -> u32 {
         let min = config.election_tick;
         self.max_election_tick.map_or(min, |max| max - min + 1)

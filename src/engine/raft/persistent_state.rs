@@ -19,7 +19,7 @@ pub struct Storage<D, S> {
 }
 
 impl<D: Clone, S: Clone> Storage<D, S> {
-    /// The disk of a new member of a cluster of `voters`.
+    /// Creates empty storage for a new member of a cluster of `voters`.
     ///
     /// Simplified: upstream writes the first voters as configuration entries at indexes 1..=n.
     pub fn new(voters: VoterSet) -> Self {
@@ -52,7 +52,7 @@ impl<D: Clone, S: Clone> Storage<D, S> {
         self.entries.back().map_or(snapshot, |entry| entry.index)
     }
 
-    /// Makes one write durable; writes must come in the order of their numbers.
+    /// Persists a write. Writes must be saved in sequence order.
     pub fn save(&mut self, write: &Write<D, S>) {
         if let Some(snapshot) = &write.snapshot {
             self.entries.clear();

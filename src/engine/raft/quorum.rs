@@ -4,7 +4,7 @@
 
 use super::log_value_types::{Index, NodeId};
 
-/// The members whose votes and acknowledgements count, in ascending order.
+/// The voting members, in ascending order.
 ///
 /// Also holds the learners, which replicate the log but do not vote.
 ///
@@ -13,7 +13,7 @@ use super::log_value_types::{Index, NodeId};
 pub struct VoterSet {
     ids: Vec<NodeId>,
     learners: Vec<NodeId>,
-    /// Boxed because it is rare, and every message is as large as a snapshot's.
+    /// Boxed because it is rare and would increase the size of every message.
     joint: Option<Box<JointConfig>>,
 }
 
@@ -37,7 +37,7 @@ pub enum Tally {
 }
 
 impl VoterSet {
-    /// Sorts the members and drops repetitions.
+    /// Creates a sorted, deduplicated voter set.
     pub fn new(ids: impl IntoIterator<Item = NodeId>) -> Self {
         let mut ids: Vec<NodeId> = ids.into_iter().collect();
         ids.sort_unstable();
@@ -45,13 +45,13 @@ impl VoterSet {
         Self { ids, learners: Vec::new(), joint: None }
     }
 
-    /// The same voters with these learners.
+    /// Sets the learners.
     #[must_use]
     pub fn with_learners(self, ids: impl IntoIterator<Item = NodeId>) -> Self {
         Self { learners: Self::new(ids).ids, ..self }
     }
 
-    /// The joint configuration that leads from the voters `outgoing` to this one.
+    /// Creates the joint configuration for the transition from `outgoing` to these voters.
     pub(super) fn joint_with(self, outgoing: &[NodeId], auto_leave: bool) -> Self {
         let (learners_next, learners) = self.learners.iter().partition(|id| outgoing.contains(id));
         let joint = JointConfig { outgoing: outgoing.to_vec(), learners_next, auto_leave };
@@ -98,7 +98,7 @@ impl VoterSet {
         self.contains(id) || self.learners.binary_search(&id).is_ok()
     }
 
-    /// Lists the voters in ascending order; of a joint configuration, the incoming half.
+    /// The voters in ascending order. In a joint configuration, only the incoming voters.
     pub fn ids(&self) -> &[NodeId] {
         &self.ids
     }
@@ -129,7 +129,7 @@ impl VoterSet {
         }
     }
 
-    /// Counts votes; `vote` gives each voter's answer, `None` while it is missing.
+    /// Counts the votes. `vote` returns each voter's response, or `None` if it is pending.
     pub fn tally(&self, vote: impl Fn(NodeId) -> Option<bool>) -> Tally {
         if self.is_quorum(|id| vote(id) == Some(true)) {
             Tally::Won
@@ -174,7 +174,7 @@ impl Votes {
         self.answers.iter().find(|(id, _)| *id == voter).map(|(_, granted)| *granted)
     }
 
-    /// Lists the answers in the order of their arrival.
+    /// The votes in arrival order.
     pub fn answers(&self) -> &[(NodeId, bool)] {
         &self.answers
     }

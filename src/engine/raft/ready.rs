@@ -3,10 +3,10 @@
 use super::log_value_types::{Entry, HardState, Index, NodeId, Snapshot, Term};
 use super::message::{Message, ReadContext};
 
-/// The number of a write, rising by one each time a [`Ready`] carries a [`Write`].
+/// A write's sequence number, incremented for each [`Ready`] that contains a [`Write`].
 pub type WriteNumber = u64;
 
-/// Everything the caller has to do now.
+/// The pending work that the caller must process.
 ///
 /// The order of work is: save `write`; send `messages` at once; apply `committed`; when the write
 /// is durable, call `Node::persisted(number)` and send `messages_after_write`. After applying,
@@ -25,7 +25,7 @@ pub struct Ready<D, S> {
     pub messages_after_write: Vec<Message<D, S>>,
     /// Committed entries to apply, in order. They are on this member's disk already.
     pub committed: Vec<Entry<D>>,
-    /// Reads that may be answered once the named index is applied.
+    /// Reads that may be served once their index is applied.
     pub reads: Vec<ReadState>,
     /// State changes in order, for observers. They require no action.
     pub facts: Vec<Fact>,
@@ -48,12 +48,12 @@ pub struct Write<D, S> {
     pub must_sync: bool,
 }
 
-/// The answer to a read request.
+/// The result of a read request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ReadState {
     /// The caller's request ID.
     pub context: ReadContext,
-    /// Reading a state that has applied this index is linearizable.
+    /// The read is linearizable once this index is applied.
     pub index: Index,
 }
 
@@ -62,16 +62,16 @@ pub struct ReadState {
 pub enum Role {
     /// Responds to leaders and candidates.
     Follower,
-    /// Asks whether it could win, without raising its term.
+    /// Requests pre-votes without incrementing its term.
     PreCandidate,
-    /// Asks for votes in its own term.
+    /// Requests votes for its current term.
     Candidate,
     /// Appends proposals and replicates the log.
     Leader,
 }
 
 impl Role {
-    /// Names the role as etcd's status does.
+    /// The role's name in etcd's status output.
     pub fn name(self) -> &'static str {
         match self {
             Self::Follower => "StateFollower",
@@ -82,7 +82,7 @@ impl Role {
     }
 }
 
-/// Something that happened inside a node, for invariants, traces and lessons.
+/// A state change in a node, reported for invariants, traces and lessons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fact {
     /// The node's role or term changed.

@@ -41,7 +41,7 @@ impl Runtime {
             let elapsed = now.since(since).as_nanos().saturating_mul(1_000);
             (elapsed / total.as_nanos().max(1)).min(1_000)
         };
-        if let Some((began, duration)) = self.images.pull_of(sandbox.pod.metadata.uid) {
+        if let Some((began, duration)) = self.images.current_pull(sandbox.pod.metadata.uid) {
             return PodActivity::Fetches(permille(began, duration));
         }
         let processes = sandbox.containers.iter().filter_map(|id| self.containers.get(id));

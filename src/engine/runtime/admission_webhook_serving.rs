@@ -18,7 +18,9 @@ impl Runtime {
         let Some(state) = self.next_review_state(cx.now(), &review) else { return };
         review.state = state;
         if matches!(state, ReviewState::Taken(_)) {
-            let slow = self.program_at(&review.target).map(|(sandbox, ..)| sandbox.extra_latency);
+            let slow = self
+                .find_target_container(&review.target)
+                .map(|(sandbox, ..)| sandbox.extra_latency);
             cx.after(review.latency + slow.unwrap_or_default(), RuntimeIn::Review(review));
         } else {
             cx.stream(review.server, ApiServerIn::Reviewed(review));
@@ -27,7 +29,7 @@ impl Runtime {
 
     /// Whether a process accepts connections at `target`.
     pub fn listens_at(&self, now: SimTime, target: &TargetEndpoint) -> bool {
-        self.program_at(target).is_some_and(|(_, _, process)| process.is_listening(now))
+        self.find_target_container(target).is_some_and(|(_, _, process)| process.is_listening(now))
     }
 
     /// Returns `None` if the API server gets no response.
@@ -45,7 +47,8 @@ impl Runtime {
         {
             return None;
         }
-        let program = self.program_at(target).filter(|(_, _, process)| process.is_listening(now));
+        let program =
+            self.find_target_container(target).filter(|(_, _, process)| process.is_listening(now));
         Some(program.map_or(ReviewState::Refused, |(_, id, _)| ReviewState::Taken(id)))
     }
 }

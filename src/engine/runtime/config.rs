@@ -13,24 +13,24 @@ use crate::wire::setting_definition::Setting;
 
 /// The configuration of all machines.
 ///
-/// Simplified: the real times depend on disk, network plug-in and image; these are typical ones
-/// of containerd on a cloud machine, so that a small pod starts in about a second.
+/// Simplified: real latencies depend on the disk, network plugin and image. These are typical for containerd
+/// on a cloud machine, where a small pod starts in about a second.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
     /// The one-way latency of a read-only call. Default: 1 ms.
     pub call: Span,
-    /// RunPodSandbox: namespaces, pause container, network plug-in. Default: 300 ms.
+    /// The RunPodSandbox latency (namespaces, pause container, network plugin). Default: 300 ms.
     pub run_sandbox: Span,
-    /// StopPodSandbox. Default: 100 ms.
+    /// The StopPodSandbox latency. Default: 100 ms.
     pub stop_sandbox: Span,
-    /// CreateContainer: snapshot of the image, OCI bundle. Default: 60 ms.
+    /// The CreateContainer latency (image snapshot, OCI bundle). Default: 60 ms.
     pub create_container: Span,
-    /// StartContainer. Default: 40 ms.
+    /// The StartContainer latency. Default: 40 ms.
     pub start_container: Span,
     /// The maximum time that a resolver caches a DNS answer. Default: 0 s, as with glibc; Java and NodeLocal
     /// DNSCache use 30 s.
     pub name_cache: Span,
-    /// How long the records of the cluster's DNS may be kept. Default: 30 s, as kubeadm sets it.
+    /// The TTL of cluster DNS records. Default: 30 s, as in kubeadm.
     pub dns_ttl: Span,
     /// Whether DNS queries are always simulated with their latency. Default: false (only while they could be
     /// delayed or lost).
@@ -39,22 +39,22 @@ pub struct Config {
     pub balancing: Balancing,
     /// Whether name resolution requires a ready cluster DNS pod. Default: false.
     pub asks_dns: bool,
-    /// Sizes of images and the time to fetch them.
+    /// Image sizes and pull times.
     pub images: ImageModel,
-    /// Behaviour of applications.
+    /// The application behavior models.
     pub apps: AppModels,
     /// The catalog of known images and their programs.
     pub catalog: Catalog,
 }
 
-/// Sizes of images and the time to fetch them.
+/// Image sizes and pull times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ImageModel {
     /// The minimum size of an image with no configured size \[bytes\]. Default: 20 MB.
     pub size_min: u64,
     /// The maximum size of an image with no configured size \[bytes\]. Default: 200 MB.
     pub size_max: u64,
-    /// Fetching and unpacking [bytes per second]. Default: 50 MB/s.
+    /// The download and unpack rate, in bytes per second. Default: 50 MB/s.
     pub bandwidth: u64,
     /// The registry latency per image. Default: 400 ms.
     pub registry: Span,
@@ -69,13 +69,13 @@ pub struct ImageModel {
 /// The configured size and pull time of one image.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ImageOverrides {
-    /// Bytes; none means derived from the name.
+    /// The size in bytes. If `None`, it is derived from the name.
     pub size: Option<u64>,
     /// The pull time. If `None`, it is derived from the size and bandwidth.
     pub pull: Option<Span>,
 }
 
-/// Behaviour of applications.
+/// The application behavior models.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AppModels {
     /// The model for long-running containers.

@@ -34,20 +34,20 @@ pub(super) struct ContainerProcess {
     pub(super) awaited: Vec<(ServiceDependency, Span)>,
     /// The informer caches of a program that watches the API server.
     pub(super) informers: Vec<InPodInformers>,
-    /// The manifest's first port, if the program listens on it. Most requests ask for that one, and the
-    /// catalogue's rules are too slow to be evaluated for each.
+    /// The manifest's first port, if the program listens on it. Cached because most requests target it and
+    /// the catalog rules are slow to evaluate.
     first_open_port: Option<i32>,
     pub(super) state: RunState,
     /// Fires when the process exits.
     pub(super) exit: Timer,
     /// The scheduled exit, if any.
     pub(super) end: Option<PlannedExit>,
-    /// It got SIGTERM and takes no new connections.
+    /// Whether the process received SIGTERM and rejects new connections.
     pub(super) terminating: bool,
     pub(super) hangs: bool,
     /// The container was ready before the run, so its probes succeed regardless of its manifest.
     pub(super) known_healthy: bool,
-    /// When the kubelet gets the last failure that was sent, for each kind of probe.
+    /// When the last failure of each probe kind reaches the kubelet.
     failures_due: [SimTime; 3],
     pub(super) memory: u64,
     memory_limit: u64,
@@ -55,7 +55,7 @@ pub(super) struct ContainerProcess {
     pub(super) disk: u64,
     /// The number of files in the writable layer.
     pub(super) files: u32,
-    /// How many other processes it has started.
+    /// The number of child processes.
     pub(super) children: u32,
     /// Fires when the next request completes.
     pub(super) done: Timer,
@@ -80,13 +80,13 @@ pub(super) struct QueuedRequest {
 /// CPU time accounting for one process.
 #[derive(Clone, Debug)]
 struct CpuUsage {
-    /// How fast work drains [thousandths of a CPU].
+    /// The available CPU, in millicores.
     capacity: u64,
     /// When the backlog will be empty.
     busy_until: SimTime,
     /// CPU time of all requests so far.
     requested: Span,
-    /// Background CPU load [thousandths of a CPU], since `background_since`.
+    /// The background CPU load since `background_since`, in millicores.
     background: u64,
     background_since: SimTime,
     /// Background CPU time used up to `background_since`.
@@ -98,7 +98,7 @@ struct CpuUsage {
 
 /// The maximum request queue length. Further requests get no response.
 /// Simplified: the length of listen(2)'s backlog and of the application's own queues.
-const QUEUE_MAX: usize = 10_000;
+const MAX_QUEUE_LEN: usize = 10_000;
 
 impl ContainerProcess {
     /// Creates a container that has not started.
@@ -230,7 +230,6 @@ impl ContainerProcess {
         }
     }
 
-    /// Whether memory usage exceeds the limit.
     pub(super) const fn is_out_of_memory(&self) -> bool {
         self.memory > self.memory_limit
     }
@@ -249,7 +248,7 @@ impl ContainerProcess {
         (client, number): (Slot, u64),
         slow: Span,
     ) -> Option<SimTime> {
-        if self.hangs || self.queue.len() >= QUEUE_MAX {
+        if self.hangs || self.queue.len() >= MAX_QUEUE_LEN {
             return None;
         }
         let worked = self.work.enqueue(now, self.model.cpu_per_request);
@@ -299,17 +298,17 @@ impl ContainerProcess {
         self.failures_due[probe as usize]
     }
 
-    /// A failure of this probe reaches the kubelet at `due`.
+    /// `due` is when the failure reaches the kubelet.
     pub(super) fn record_probe_failure(&mut self, probe: ProbeKind, due: SimTime) {
         self.failures_due[probe as usize] = due.max(self.failed_until(probe));
     }
 
-    /// How long a new request would wait for those before it.
+    /// The queueing delay for a new request.
     pub(super) fn backlog(&self, now: SimTime) -> Span {
         self.work.busy_until.since(now)
     }
 
-    /// CPU use since the last measurement: `(time used, time passed)`.
+    /// The CPU time used and the time elapsed since the last measurement.
     pub(super) fn measure_cpu(&mut self, now: SimTime) -> (Span, Span) {
         let used = self.work.used(now);
         let sample =
@@ -319,7 +318,7 @@ impl ContainerProcess {
     }
 }
 
-/// How fast the work of a container may drain [thousandths of a CPU].
+/// The CPU available to a container, in millicores.
 fn cpu_capacity(spec: &Container, machine_milli: u64) -> u64 {
     let limit = spec.resources.limits.get(&well_known_constants::CPU);
     let limit = limit.and_then(|cpu| u64::try_from(cpu.milli_value()).ok());
@@ -337,7 +336,7 @@ impl CpuUsage {
         let rate = self.drain_rate();
         self.busy_until = self.busy_until.max(now) + cost.scaled(1000, rate);
         self.requested += cost;
-        // One request is worked on by one thread, so it never takes less than its own CPU time.
+        // A request runs on one thread, so it takes at least its own CPU time.
         self.busy_until.max(now + cost.scaled(1000, rate.min(1000)))
     }
 
@@ -374,8 +373,8 @@ mod tests {
         process
     }
 
-    /// Gives `process` a request every `gap` for a second.
-    fn load(process: &mut ContainerProcess, gap: Span) {
+    /// Sends `process` a request every `gap` for one second.
+    fn send_requests(process: &mut ContainerProcess, gap: Span) {
         let mut now = SimTime::from_secs(2);
         while now < SimTime::from_secs(3) {
             process.enqueue(now, (Slot(9), 0), Span::ZERO);
@@ -384,10 +383,10 @@ mod tests {
     }
 
     #[test]
-    fn cpu_use_follows_from_the_requests_served() {
+    fn cpu_usage_reflects_the_requests_served() {
         let mut process = process(1000);
         process.measure_cpu(SimTime::from_secs(2));
-        load(&mut process, Span::millis(20)); // 50 requests of 10 ms
+        send_requests(&mut process, Span::millis(20)); // 50 requests of 10 ms
         let (used, elapsed) = process.measure_cpu(SimTime::from_secs(3));
         assert_eq!((used, elapsed), (Span::millis(500), Span::secs(1)));
     }
@@ -396,7 +395,7 @@ mod tests {
     fn requests_wait_when_the_cpu_limit_is_reached() {
         let mut process = process(100); // 10 requests per second at most
         process.measure_cpu(SimTime::from_secs(2));
-        load(&mut process, Span::millis(50)); // 20 per second
+        send_requests(&mut process, Span::millis(50)); // 20 per second
         let now = SimTime::from_secs(3);
         let (used, _) = process.measure_cpu(now);
         assert_eq!(used, Span::millis(100));
@@ -410,7 +409,7 @@ mod tests {
     #[test]
     fn raising_the_cpu_limit_speeds_up_queued_requests() {
         let mut process = process(100);
-        load(&mut process, Span::millis(50));
+        send_requests(&mut process, Span::millis(50));
         let now = SimTime::from_secs(3);
         let last = |process: &ContainerProcess| {
             process.queue.back().expect("a request").done_at.since(now)
@@ -424,7 +423,7 @@ mod tests {
     }
 
     #[test]
-    fn a_process_listens_then_is_ready() {
+    fn process_listens_before_it_becomes_ready() {
         let process = process(1000);
         let outcome_at = |at, probe| {
             let request = (probe, Span::secs(1));

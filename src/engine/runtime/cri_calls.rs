@@ -18,7 +18,7 @@ use super::Runtime;
 use super::container_process::{ContainerProcess, PlannedExit};
 use crate::programs::shell;
 
-/// Exit code of a process that SIGKILL ended: 128 + 9.
+/// The exit code after SIGKILL: 128 + 9.
 pub(super) const SIGKILLED: i32 = 137;
 
 impl Runtime {
@@ -126,11 +126,11 @@ impl Runtime {
         let Some(spec) = index.of(&pod.spec) else { return };
         let is_healthy = self.known_healthy.contains(&pod, index);
         let (model, behavior) = if is_healthy
-            && super::dump_readiness::is_guessed_to_fail(&self.config.catalog, &pod, index)
+            && super::dump_readiness::is_predicted_to_fail(&self.config.catalog, &pod, index)
         {
             (self.model_without_command(&pod, index), None)
         } else {
-            self.model_of(&pod, index, &spec.image)
+            self.derive_model(&pod, index, &spec.image)
         };
         let container = ContainerId(self.next_id());
         let ids = (pod.metadata.uid, id, index);
@@ -322,7 +322,8 @@ impl Runtime {
 
     fn list_sandbox_stats(&mut self, cx: &mut Cx<'_>) {
         let now = cx.now();
-        // A terminating pod takes no share of the load of a dumped workload; autoscalers ignore it anyway.
+        // Exclude terminating pods from the load imported from a cluster dump; autoscalers ignore them
+        // anyway.
         let shares_load = !self.config.apps.by_owner.is_empty();
         let counts = |process: &ContainerProcess| {
             process.is_running() && !(shares_load && process.terminating)

@@ -18,7 +18,7 @@ use super::container_process::ContainerProcess;
 use super::ingress_forwarding::IngressRouting;
 use super::sandbox::Sandbox;
 use super::service_routing::{self, ConnectionRoute};
-use super::steady_probes::STEADY_WAIT_MAX;
+use super::steady_probes::MAX_STEADY_LATENCY;
 use super::{Lookups, Runtime, handler_specs};
 
 impl Runtime {
@@ -32,8 +32,8 @@ impl Runtime {
 
     /// Routes a connection to a Service to one of its endpoints.
     ///
-    /// Simplified: the connection and its only request are one message each way, and a lost
-    /// packet is not repeated.
+    /// Simplified: a connection and its single request are one message each way, and lost packets are not
+    /// retransmitted.
     pub fn dial(&mut self, cx: &mut Cx<'_>, dial: &DialRequest, lookups: Lookups) {
         let DialRequest { client, request, .. } = *dial;
         let rules = self.rules.clone();
@@ -172,14 +172,14 @@ impl Runtime {
                 RuntimeIn::Timer(RuntimeTimer::Done(id, ticket)).into()
             });
         }
-        if process.backlog(now) + slow > STEADY_WAIT_MAX {
+        if process.backlog(now) + slow > MAX_STEADY_LATENCY {
             let sandbox = process.sandbox;
             self.wake_probes(cx, sandbox);
         }
     }
 
-    /// The pod at an address, and its running container that has the port.
-    pub(super) fn program_at(
+    /// Finds the pod at an address and its container that listens on the port.
+    pub(super) fn find_target_container(
         &self,
         target: &TargetEndpoint,
     ) -> Option<(&Sandbox, ContainerId, &ContainerProcess)> {

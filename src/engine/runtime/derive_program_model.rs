@@ -66,17 +66,17 @@ fn apply_behavior(behavior: &CommandBehavior, base: &AppModel, delay: Span) -> A
 }
 
 /// The Service that `need` refers to, relative to the pod's namespace.
-fn service_of(need: &ServiceDependency, namespace: &Str) -> ObjectKey {
+fn dependency_key(need: &ServiceDependency, namespace: &Str) -> ObjectKey {
     ObjectKey::new(need.namespace.as_deref().unwrap_or(namespace), need.service.as_str())
 }
 
-/// The Service called `name` whose variables (`NAME_SERVICE_HOST` …) the containers of a pod get: one of its
-/// own namespace unless `enableServiceLinks` is false, and always that of the API server. None if there is
-/// no such Service, or if it has no address.
+/// Finds the Service `name` if it is exposed in the pod's environment (`NAME_SERVICE_HOST` …). That covers
+/// the API server's Service and, unless `enableServiceLinks` is false, those in the pod's namespace. Returns
+/// `None` if it is missing or has no address.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `getServiceEnvVarMap`.
-/// Simplified: the kubelet watches Services itself; here it reads them from kube-proxy's rules, which may be
-/// a second older, so that not every node needs a copy.
+/// Simplified: the real kubelet watches Services. To avoid a copy per node, this uses kube-proxy's rules,
+/// which may lag by a second.
 fn linked_service(rules: &ProxyRules, pod: &Pod, name: &str) -> Option<Arc<Service>> {
     let lookup = |namespace: &str| {
         let service = rules.get(&ObjectKey::new(namespace, name))?.service.clone();
@@ -97,14 +97,13 @@ fn has_service_rules(rules: &ProxyRules) -> bool {
     rules.get(&KEY).is_some()
 }
 
-/// The API server's Service: its namespace and its name.
+/// The namespace and name of the API server's Service.
 const API_SERVICE: (&str, &str) = ("default", "kubernetes");
-/// The port of that Service.
-const HTTPS: i32 = 443;
+const API_SERVICE_PORT: i32 = 443;
 
 impl Runtime {
     /// A container's application model and the behavior of its command.
-    pub(super) fn model_of(
+    pub(super) fn derive_model(
         &mut self,
         pod: &Pod,
         index: ContainerIndex,
@@ -268,7 +267,7 @@ impl Runtime {
     /// Simplified: this node's rules are used in place of the cluster DNS.
     pub(super) fn can_reach(&self, need: &ServiceDependency, pod: &Pod) -> Option<bool> {
         let namespace = &pod.metadata.namespace;
-        let service = service_of(need, namespace);
+        let service = dependency_key(need, namespace);
         if need.service == shell::LOCALHOST {
             return None;
         }
@@ -281,7 +280,7 @@ impl Runtime {
         if service == ObjectKey::new(API_SERVICE.0, API_SERVICE.1) {
             let (port, protocol) = (crate::api::service::API_SERVER_PORT, "TCP".into());
             let server = TargetEndpoint { port, protocol, ..TargetEndpoint::default() };
-            let opens = need.port.is_none_or(|port| port == HTTPS);
+            let opens = need.port.is_none_or(|port| port == API_SERVICE_PORT);
             // No pod selector matches the API server, and it is unknown whether an `ipBlock` does.
             return (!need.answers || !opens || self.policies_allow(pod, &server)).then_some(opens);
         }
@@ -342,7 +341,7 @@ impl Runtime {
         };
         let appeared: Vec<ServiceDependency> =
             results.iter().filter(has_appeared).map(|(need, _)| need.clone()).collect();
-        // Its environment stays as it was.
+        // The container's environment does not change.
         let links = process.service_links.clone().unwrap_or_else(|| self.rules.clone());
         let Some(behavior) =
             self.analyze_command(&pod, index, (&links, &ServiceLookupLog::default()))
@@ -412,7 +411,7 @@ impl Runtime {
         };
         let pod = &sandbox.pod;
         let Some(container) = process.index.of(&pod.spec) else { return };
-        let service = service_of(need, &pod.metadata.namespace);
+        let service = dependency_key(need, &pod.metadata.namespace);
         cx.note(|| Note::Waits {
             pod: pod.metadata.key(),
             container: container.name.clone(),
@@ -475,11 +474,11 @@ mod tests {
             let pod = Object::from_json(Kind::Pod, json).expect("a pod");
             pod.as_kind::<Pod>().expect("a pod").clone()
         };
-        let has = |pod: &Pod, name: &str| linked_service(&rules, pod, name).is_some();
+        let is_linked = |pod: &Pod, name: &str| linked_service(&rules, pod, name).is_some();
         let all = ["kubernetes", "web", "db", "pods", "alias"];
         let base = pod(json!({"containers": [{"name": "c"}]}));
-        assert_eq!(all.map(|name| has(&base, name)), [true, false, true, false, false]);
+        assert_eq!(all.map(|name| is_linked(&base, name)), [true, false, true, false, false]);
         let unlinked = pod(json!({"containers": [{"name": "c"}], "enableServiceLinks": false}));
-        assert_eq!(all.map(|name| has(&unlinked, name)), [true, false, false, false, false]);
+        assert_eq!(all.map(|name| is_linked(&unlinked, name)), [true, false, false, false, false]);
     }
 }

@@ -29,7 +29,7 @@ use super::service_routing::uses_dns;
 const SERVER: Purpose = Purpose::named("name server");
 /// The maximum length of a CNAME chain.
 /// Source: coredns/coredns:plugin/pkg/upstream, `maxDepth` of CNAME chains.
-const ALIASES_MAX: usize = 8;
+const MAX_CNAME_DEPTH: usize = 8;
 
 /// How long a DNS pod keeps serving after SIGTERM.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go, `lameduck 5s`.
@@ -90,7 +90,7 @@ impl Runtime {
         now: SimTime,
         server: &TargetEndpoint,
     ) -> Option<(Span, bool, &ProxyRules)> {
-        let (sandbox, _, process) = self.program_at(server)?;
+        let (sandbox, _, process) = self.find_target_container(server)?;
         let rules = process
             .informers
             .first()
@@ -212,7 +212,7 @@ pub(super) fn resolve_service<'r>(
     name: &ObjectKey,
 ) -> Option<&'r Arc<ServiceRules>> {
     let mut service = rules.shared(name)?;
-    for _ in 0..ALIASES_MAX {
+    for _ in 0..MAX_CNAME_DEPTH {
         let Some(next) = service.service.alias_inside() else { break };
         service = rules.shared(&next)?;
     }

@@ -1,5 +1,5 @@
-//! Containers that a cluster dump shows as ready. That outweighs what is guessed from an image or a command, for
-//! their restarts and for identical replicas too: the guess cannot know their configuration.
+//! Tracks the containers that are ready in a cluster dump. This overrides behavior inferred from the image or
+//! command, which ignores their configuration. It also applies to restarts and identical replicas.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use crate::wire::cri::ContainerIndex;
 
 use crate::programs::{Catalog, shell};
 
-/// The ready containers of a dump, by the UID of their controller, or of their pod, and by name.
+/// The ready containers of a dump, keyed by controller (or pod) UID and container name.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct KnownHealthyContainers(Arc<OrderedMap<(Uid, Str), ReadyContainer>>);
 
@@ -25,8 +25,8 @@ fn containers(pod: &Pod) -> impl Iterator<Item = &Container> {
     pod.spec.init_containers.iter().chain(&*pod.spec.containers)
 }
 
-/// Whether the image or the command suggests that a container fails, even with every Service there.
-pub(super) fn is_guessed_to_fail(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> bool {
+/// Whether the image or command suggests that the container fails even if all Services are reachable.
+pub(super) fn is_predicted_to_fail(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> bool {
     let behavior =
         shell::predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
     behavior.is_some_and(
@@ -34,8 +34,8 @@ pub(super) fn is_guessed_to_fail(catalog: &Catalog, pod: &Pod, index: ContainerI
     )
 }
 
-/// Whether `new` has every variable of `old`. The kubelet has resolved those of `new` that refer to objects.
-fn has_variables_of(new: &Container, old: &Container) -> bool {
+/// Whether `new` has every environment variable of `old`. References in `new` are already resolved.
+fn includes_env_vars(new: &Container, old: &Container) -> bool {
     old.env.iter().all(|before| {
         let found = new.env.iter().find(|var| var.name == before.name);
         found.is_some_and(|var| before.value_from.is_some() || var.value == before.value)
@@ -43,7 +43,7 @@ fn has_variables_of(new: &Container, old: &Container) -> bool {
 }
 
 impl KnownHealthyContainers {
-    /// The containers of these pods that run and are ready.
+    /// Collects the running, ready containers of these pods.
     pub(crate) fn from_pods<'p>(
         pods: impl Iterator<Item = &'p Arc<Pod>>,
     ) -> KnownHealthyContainers {
@@ -59,14 +59,14 @@ impl KnownHealthyContainers {
         KnownHealthyContainers(Arc::new(ready))
     }
 
-    /// Whether a container is the same as one that was ready, in all that its start, probes and memory depend on.
+    /// Whether a container matches a ready one in every field that affects startup, probes and memory.
     pub(super) fn contains(&self, pod: &Pod, index: ContainerIndex) -> bool {
         let Some(new) = index.of(&pod.spec).filter(|_| !self.0.is_empty()) else { return false };
         let ready = self.0.get(&(owner_uid(pod), new.name.clone()));
         ready.and_then(|(pod, position)| containers(pod).nth(*position)).is_some_and(|old| {
             (&old.image, &old.command, &old.args) == (&new.image, &new.command, &new.args)
                 && (&old.ports, &old.resources.limits) == (&new.ports, &new.resources.limits)
-                && has_variables_of(new, old)
+                && includes_env_vars(new, old)
                 && old.startup_probe == new.startup_probe
                 && old.readiness_probe == new.readiness_probe
                 && old.liveness_probe == new.liveness_probe

@@ -6,7 +6,7 @@ use crate::api::{ObjectKey, Str};
 use crate::wire::node_machine_messages::{ServiceRules, TargetEndpoint};
 use crate::wire::request_hop::{EndpointChoice, EndpointScope, SelectionMethod};
 
-/// The endpoints that connections to one port of a Service may go to.
+/// The eligible endpoints for one Service port.
 #[derive(Clone, Copy)]
 pub(super) struct EndpointSelection<'r> {
     rules: &'r ServiceRules,
@@ -63,7 +63,7 @@ impl<'r> EndpointSelection<'r> {
         if is_all { all } else { EndpointSelection::in_scope(rules, number, scope) }
     }
 
-    /// Ready endpoints; when there is none, those that are terminating and still serve.
+    /// Selects ready endpoints, falling back to terminating ones that are still serving.
     fn in_scope(rules: &'r ServiceRules, number: i32, scope: TopologyScope<'r>) -> Self {
         let mut ports = rules.service.spec.ports.iter();
         let port = ports.find(|port| number == 0 || port.port == number);
@@ -143,7 +143,7 @@ impl<'r> EndpointSelection<'r> {
     /// Describes a selected endpoint and the component that selected it.
     pub(super) fn choice(
         &self,
-        by: SelectionMethod,
+        method: SelectionMethod,
         found: Option<(TargetEndpoint, &Str)>,
     ) -> Option<EndpointChoice> {
         let scope = match self.scope {
@@ -153,7 +153,13 @@ impl<'r> EndpointSelection<'r> {
             TopologyScope::Zone(_) => EndpointScope::Zone,
         };
         let (target, node) = found?;
-        Some(EndpointChoice { by, among: self.count, reach: scope, target, node: node.clone() })
+        Some(EndpointChoice {
+            by: method,
+            among: self.count,
+            reach: scope,
+            target,
+            node: node.clone(),
+        })
     }
 
     /// The Service port, before translation to the target port.
@@ -182,9 +188,9 @@ mod tests {
     use serde_json::{Value, json};
     use std::sync::Arc;
 
-    const HERE: NodeTopology<'static> = NodeTopology { node: "n1", zone: "a" };
+    const ORIGIN: NodeTopology<'static> = NodeTopology { node: "n1", zone: "a" };
 
-    /// Rules of a Service with ready pods: their nodes and zones.
+    /// Builds the rules of a Service whose ready pods have these nodes and zones.
     fn rules(spec: Value, pods: &[(&str, &str)]) -> ServiceRules {
         let mut json = json!({"spec": spec});
         json["spec"]["ports"] = json!([{"port": 80}]);
@@ -204,7 +210,7 @@ mod tests {
     }
 
     fn nodes(rules: &ServiceRules, external: bool) -> Vec<String> {
-        let endpoints = EndpointSelection::reachable(rules, 0, (HERE, external));
+        let endpoints = EndpointSelection::reachable(rules, 0, (ORIGIN, external));
         (0..endpoints.count)
             .filter_map(|index| Some(endpoints.pick(index)?.1.to_string()))
             .collect()
@@ -216,8 +222,8 @@ mod tests {
         let external = json!({"type": "NodePort", "externalTrafficPolicy": "Local"});
         let external = rules(external, &pods);
         assert_eq!((nodes(&external, true).len(), nodes(&external, false).len()), (1, 2));
-        let inside = rules(json!({"internalTrafficPolicy": "Local"}), &pods);
-        assert_eq!(nodes(&inside, false), ["n1"]);
+        let internal_local = rules(json!({"internalTrafficPolicy": "Local"}), &pods);
+        assert_eq!(nodes(&internal_local, false), ["n1"]);
         assert!(
             nodes(&rules(json!({"internalTrafficPolicy": "Local"}), &pods[1..]), false).is_empty()
         );

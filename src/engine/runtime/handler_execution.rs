@@ -12,7 +12,7 @@ use super::Runtime;
 use super::container_process::ContainerProcess;
 use super::handler_specs::{self, HookAction};
 use super::sandbox::Sandbox;
-use super::steady_probes::STEADY_WAIT_MAX;
+use super::steady_probes::MAX_STEADY_LATENCY;
 use crate::programs::shell::{self, FileChanges, ServiceDependency, ServiceLookup};
 
 impl Runtime {
@@ -41,7 +41,7 @@ impl Runtime {
             if let Some(process) = self.containers.get_mut(&container) {
                 process.record_probe_failure(request.0, due);
             }
-        } else if delay <= STEADY_WAIT_MAX
+        } else if delay <= MAX_STEADY_LATENCY
             && !asks_service.get()
             && self.stays_successful(cx.now(), (process, sandbox), request)
         {
@@ -140,7 +140,7 @@ impl Runtime {
         let spec: &PodSpec = &sandbox.pod.spec;
         let files = match hook {
             HookKind::PostStart => program_files(&self.config.catalog, process, spec, cx.now()),
-            HookKind::PreStop => files_of(&self.config.catalog, process, spec, cx.now()),
+            HookKind::PreStop => container_files(&self.config.catalog, process, spec, cx.now()),
         };
         let (duration, outcome) =
             match handler_specs::hook(&self.config.catalog, (spec, process.index), hook, files) {
@@ -183,7 +183,7 @@ fn program_files(
 }
 
 /// Like `program_files`, but allows for unknown files written by a postStart hook.
-fn files_of(
+fn container_files(
     catalog: &Catalog,
     process: &ContainerProcess,
     spec: &PodSpec,
@@ -204,7 +204,7 @@ fn exec_probe_outcome(
     if !process.is_running() || process.hangs {
         return result;
     }
-    let files = files_of(catalog, process, spec, now);
+    let files = container_files(catalog, process, spec, now);
     match shell::predict_exec(catalog, (spec, process.index), command, files, lookup) {
         (None, _) => (timeout, ProbeOutcome::TimedOut),
         (Some(duration), _) if duration > timeout => (timeout, ProbeOutcome::TimedOut),

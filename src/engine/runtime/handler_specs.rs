@@ -1,4 +1,4 @@
-//! A container's probes and lifecycle hooks, as its manifest states them.
+//! Reads a container's probes and lifecycle hooks from its spec.
 
 use crate::api::pod::Probe;
 use crate::api::pod_probes::{ExecAction, HttpGetAction, LifecycleHandler};
@@ -9,7 +9,6 @@ use crate::programs::rules::probe_port;
 use crate::programs::shell::{self, FileChanges};
 use crate::wire::cri::{ContainerIndex, HookKind, ProbeKind};
 
-/// The probe of one kind, if the container has it.
 pub(super) fn probe(container: &Container, kind: ProbeKind) -> Option<&Probe> {
     match kind {
         ProbeKind::Startup => container.startup_probe.as_ref(),
@@ -33,13 +32,12 @@ pub(super) fn declares_no_ports(spec: &PodSpec) -> bool {
 pub(super) enum HookAction {
     /// A command, with its duration and whether it succeeds.
     Exec(Span, bool),
-    /// A request to a port of the program.
+    /// An HTTP request to this container port.
     HttpGet(i32),
     /// A delay that does not involve the program.
     Sleep(Span),
 }
 
-/// The hook of a container; none when it has no such hook.
 pub(super) fn hook(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),

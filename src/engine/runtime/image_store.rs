@@ -12,7 +12,7 @@ use super::config::{ImageModel, lookup_by_image};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ImageStore {
-    /// On disk.
+    /// The images stored on disk.
     present: OrderedSet<Str>,
     /// Patterns of the images whose pulls fail.
     failing: OrderedSet<Str>,
@@ -27,8 +27,8 @@ struct ImagePull {
     pod: Uid,
     index: ContainerIndex,
     image: Str,
-    took: Span,
-    began: SimTime,
+    duration: Span,
+    started_at: SimTime,
 }
 
 /// The name of an image without its tag and its digest.
@@ -51,7 +51,6 @@ pub fn matches_image(pattern: &str, image: &str) -> bool {
 }
 
 impl ImageStore {
-    /// Whether the image is on the disk.
     pub(super) fn contains(&self, image: &str) -> bool {
         self.present.contains(image)
     }
@@ -86,9 +85,9 @@ impl ImageStore {
     }
 
     /// The start time and duration of this pod's current pull.
-    pub(super) fn pull_of(&self, pod: Uid) -> Option<(SimTime, Span)> {
+    pub(super) fn current_pull(&self, pod: Uid) -> Option<(SimTime, Span)> {
         let pull = self.pulls.values().find(|pull| pull.pod == pod)?;
-        Some((pull.began, pull.took))
+        Some((pull.started_at, pull.duration))
     }
 
     /// Discards incomplete pulls.
@@ -125,18 +124,20 @@ impl Runtime {
     ) {
         // For a cached image, only the manifest is fetched.
         let fails = self.images.pull_fails(&image) || self.permanent_pull_error(&image).is_some();
-        let took = match (fails, self.images.contains(&image)) {
+        let duration = match (fails, self.images.contains(&image)) {
             (true, _) => self.config.images.failure,
             (false, true) => self.config.images.registry,
             (false, false) => self.config.images.pull_time(&image),
         };
         let number = self.next_id();
-        self.images.pulls.insert(number, ImagePull { pod, index, image, took, began: cx.now() });
-        cx.after(took, RuntimeIn::Timer(RuntimeTimer::Pulled(number)));
+        self.images
+            .pulls
+            .insert(number, ImagePull { pod, index, image, duration, started_at: cx.now() });
+        cx.after(duration, RuntimeIn::Timer(RuntimeTimer::Pulled(number)));
     }
 
     pub(super) fn finish_pull(&mut self, cx: &mut Cx<'_>, number: u32) {
-        let Some(ImagePull { pod, index, image, took, .. }) = self.images.pulls.remove(&number)
+        let Some(ImagePull { pod, index, image, duration, .. }) = self.images.pulls.remove(&number)
         else {
             return;
         };
@@ -154,7 +155,7 @@ impl Runtime {
             let size = self.config.images.size(&image);
             self.images.present.insert(image);
             self.check_disk_pressure(cx);
-            Ok(PulledImage { size, took })
+            Ok(PulledImage { size, took: duration })
         };
         self.reply(cx, self.config.call, RuntimeReply::Pulled { pod, index, result });
     }

@@ -4,7 +4,7 @@
 use crate::api::{ObjectKey, PodSpec, Service};
 use crate::kernel::Purpose;
 use crate::wire::Cx;
-use crate::wire::gateway_routing_table::{Course, GatewayProgram};
+use crate::wire::gateway_routing_table::{GatewayProgram, RouteDecision};
 use crate::wire::ingress_routing_table::{MatchedRoute, Url, controller_for_image};
 use crate::wire::node_machine_messages::ProxyRules;
 use crate::wire::observer_notes::RequestLost;
@@ -86,10 +86,10 @@ fn route_by_gateway(
     let program = GatewayProgram::of(spec)?;
     Some(match table.lead(&program, url, |sum| cx.chance(BACKEND).below(sum)) {
         None => IngressRouting::Error(None, RequestLost::NoRule),
-        Some(Course::Elsewhere) => IngressRouting::Respond,
+        Some(RouteDecision::Elsewhere) => IngressRouting::Respond,
         // Source: traefik/traefik:pkg/server/service/loadbalancer/wrr/wrr.go `errNoAvailableServer`.
-        Some(Course::Nowhere) => IngressRouting::Error(None, RequestLost::Unavailable),
-        Some(Course::To(route, backend)) => {
+        Some(RouteDecision::Nowhere) => IngressRouting::Error(None, RequestLost::Unavailable),
+        Some(RouteDecision::To(route, backend)) => {
             let service = rules.get(&route.service).map(|rules| rules.service.as_ref());
             if table.fault(&route.by.namespace, backend, service).is_some() {
                 return Some(IngressRouting::Error(Some(route), RequestLost::BadBackend));

@@ -21,7 +21,6 @@ use super::container_process::ContainerProcess;
 const LABELS: [&str; 2] = ["k8s-app", "component"];
 const NAME: &str = "kube-proxy";
 
-/// Whether a pod is a node's kube-proxy.
 pub fn is_kube_proxy(pod: &Pod) -> bool {
     let labels = &pod.metadata.labels;
     pod.metadata.namespace == NS_KUBE_SYSTEM
@@ -34,7 +33,7 @@ impl Runtime {
         if !self.is_kube_proxy_container(id) {
             return;
         }
-        // While an update replaces its pod, two of them may run for a moment.
+        // Two kube-proxy containers may briefly overlap during an update.
         let mut others = self.containers.iter().filter(|(_, process)| process.is_running());
         if runs || !others.any(|(other, _)| *other != id && self.is_kube_proxy_container(*other)) {
             let wait = if runs { self.config.start_container } else { Span::ZERO };

@@ -1,38 +1,37 @@
 //! A node's machine below the Kubernetes components: containerd, the container processes, and the
 //! kernel's packet rules.
 //!
-//! Programs are not run; a process is an `AppModel`: when it
-//! listens, how long it takes to end, what a request costs. CPU use follows from the requests
-//! served, and requests queue when the CPU limit is reached.
+//! Programs are not executed. Each process is described by an `AppModel`: its startup time, shutdown time and
+//! cost per request. CPU usage is derived from the requests served, which queue at the CPU limit.
 //!
 //! A crash of this actor is a crash of the machine: containers and rules are lost, and images stay on disk.
 //! The `Daemon` fault stops only containerd: containers and rules keep working while CRI calls fail, as with
 //! containerd's shims.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `actual_container_state` | the machine's actual state, for observers |
 //! | `pod_inspection` | containers and the network, for `logs` and `exec` |
 //! | `config` | latencies, images, behaviour of applications |
 //! | `image_store` | the image store and pulls |
 //! | `container_process` | one container: lifecycle, work, CPU, queue |
-//! | `handler_specs` | a container's probes and hooks, as its manifest states them |
-//! | `derive_program_model` | a program's behavior, by its command, its catalogue entry and its role |
-//! | `sandbox` | one pod's sandbox, addresses |
-//! | `running_pods_from_dump` `dump_readiness` | pods that ran here before the run began; containers like theirs |
-//! | `node_usage` `oom_score` `tmpfs_size` | memory and disk that run short |
-//! | `cri_calls` `handler_execution` | CRI, call by call; probes and hooks |
-//! | `steady_probes` | which probes may sleep, and what wakes them |
+//! | `handler_specs` | probes and hooks from the container spec |
+//! | `derive_program_model` | program behavior derived from the command, catalog entry and role |
+//! | `sandbox` | pod sandboxes and IP allocation |
+//! | `running_pods_from_dump` `dump_readiness` | pods and container readiness restored from a cluster dump |
+//! | `node_usage` `oom_score` `tmpfs_size` | memory and disk pressure |
+//! | `cri_calls` `handler_execution` | CRI call handlers; probes and hooks |
+//! | `steady_probes` | detecting probes that cannot fail and can be skipped |
 //! | `data_plane` | rules, connections, requests |
 //! | `resize` | changing the limits of running containers |
 //! | `dns_resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
 //! | `service_routing` `endpoint_selection` | connection routing: entry points, policies, proxy modes |
-//! | `in_pod_informers` `watches_required_by_image` | programs that list and watch as their pod; the resources each needs |
+//! | `in_pod_informers` `watches_required_by_image` | informers of in-pod controllers and the resources they watch |
 //! | `ingress_forwarding` | request routing in an ingress controller |
-//! | `admission_webhook_serving` | calls of an API server to a pod |
-//! | `kube_proxy_lifetime` | its container, and the process that writes the rules |
+//! | `admission_webhook_serving` | serving admission webhook calls |
+//! | `kube_proxy_lifetime` | starting and stopping the proxy with its container |
 //! | `network_policy_enforcement` | NetworkPolicy enforcement |
-//! | `in_machine_faults` | faults |
+//! | `in_machine_faults` | fault injection |
 //! | `program_model_cache` | cached program models |
 //!
 //! Layer: 3
@@ -126,11 +125,11 @@ pub struct MachineSpec {
 pub struct Runtime {
     config: Arc<Config>,
     machine: MachineSpec,
-    /// On disk.
+    /// Persisted on disk.
     images: ImageStore,
     /// Persisted, so that IDs are never reused.
     last_id: u32,
-    /// Behaviour set by faults, over that of the configuration.
+    /// Models set by faults, which override the configuration.
     models: OrderedMap<Str, Arc<AppModel>>,
     program_cache: program_model_cache::ProgramModelCache,
     known_healthy: KnownHealthyContainers,
@@ -153,7 +152,7 @@ pub struct Runtime {
 }
 
 impl Runtime {
-    /// A machine that is switched on with an empty disk.
+    /// Creates a powered-on machine with an empty disk.
     pub fn new(config: Arc<Config>, machine: MachineSpec) -> Self {
         Runtime {
             config,
@@ -189,7 +188,6 @@ impl Runtime {
         }
     }
 
-    /// Handles one message.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: RuntimeIn) {
         match msg {
             RuntimeIn::Cri(call) => self.handle_cri_call(cx, call),
@@ -217,7 +215,7 @@ impl Runtime {
         }
     }
 
-    /// The machine loses power: only the disk is left.
+    /// Simulates a power loss. Only on-disk state survives.
     pub fn crash(&mut self) {
         self.sandboxes.clear();
         self.containers.clear();
@@ -253,12 +251,12 @@ impl Runtime {
         self.rules.get(service)
     }
 
-    /// How long records of the cluster's DNS may be kept.
+    /// The TTL of cluster DNS records.
     pub fn dns_ttl(&self) -> crate::kernel::Span {
         self.config.dns_ttl
     }
 
-    /// Answers the kubelet after `span`.
+    /// Replies to the kubelet after `span`.
     fn reply(&self, cx: &mut Cx<'_>, span: crate::kernel::Span, reply: RuntimeReply) {
         cx.hand_over(self.machine.kubelet, span, KubeletIn::Runtime(reply));
     }

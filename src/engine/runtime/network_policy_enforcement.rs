@@ -87,7 +87,7 @@ impl Runtime {
         if is_from_here { None } else { policies.bars_entering(pod, target, from) }
     }
 
-    /// Whether a pod of this node reaches `target`.
+    /// Whether network policies allow a local pod to reach `target`.
     pub(super) fn policies_allow(&self, pod: &Pod, target: &TargetEndpoint) -> bool {
         self.rules
             .policies()

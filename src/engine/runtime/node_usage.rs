@@ -22,14 +22,14 @@ const BYTES_PER_INODE: u64 = 16 << 10;
 /// Source: Linux, Documentation/admin-guide/sysctl/kernel.rst `threads-max`.
 const MEMORY_PER_PROCESS: u64 = 128 << 10;
 
-/// Memory and disk of a machine.
+/// A machine's memory and disk capacity and notification thresholds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeUsage {
     /// The memory available to all pods \[bytes\]. Exceeding it triggers the OOM killer.
     pub memory: u64,
     /// The memory usage above which the kubelet is notified \[bytes\].
     pub memory_watched: u64,
-    /// The disk \[bytes\].
+    /// The disk capacity in bytes.
     pub disk: u64,
     /// The disk usage above which the kubelet is notified \[bytes\].
     pub disk_watched: u64,
@@ -153,14 +153,14 @@ impl Runtime {
             process.disk += write.bytes.min(free);
         }
         if in_memory.is_some() {
-            self.end_if_out_of_memory(cx, first);
+            self.kill_if_out_of_memory(cx, first);
             self.check_memory_pressure(cx);
         }
         // Always notify, since the kubelet also enforces per-pod limits.
         self.report_low_resources(cx);
     }
 
-    fn end_if_out_of_memory(&mut self, cx: &mut Cx<'_>, id: Option<ContainerId>) {
+    fn kill_if_out_of_memory(&mut self, cx: &mut Cx<'_>, id: Option<ContainerId>) {
         let victim = id
             .filter(|id| self.containers.get(id).is_some_and(|process| process.is_out_of_memory()));
         if let Some(id) = victim {

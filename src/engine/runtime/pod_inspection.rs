@@ -17,29 +17,28 @@ use super::endpoint_selection::{EndpointSelection, NodeTopology};
 #[derive(Clone, Copy, Debug)]
 pub struct ContainerRun<'r> {
     pub id: ContainerId,
-    /// The pod as the runtime got it, with the values of ConfigMaps and Secrets in its environment.
+    /// The pod as passed to the runtime, with ConfigMap and Secret values resolved in its environment.
     pub pod: &'r Pod,
     /// The pod's IP address.
     pub address: &'r Str,
     pub index: ContainerIndex,
-    /// How often it was started before.
+    /// The restart count.
     pub attempt: u32,
     pub state: RunState,
     /// The behavior of the command, or `None` if the image determines it.
     pub behavior: Option<&'r CommandBehavior>,
     /// The Services that it waited for, each with the container's age when it appeared.
     pub awaited: &'r [(ServiceDependency, Span)],
-    /// The known images.
     pub catalog: &'r Catalog,
 }
 
 impl ContainerRun<'_> {
-    /// Whether its command found a Service when the container had this age.
+    /// Whether the command could reach a Service at this container age.
     pub fn service_was_reachable(&self, need: &ServiceDependency, age: Span) -> Option<bool> {
         if self.awaited.iter().any(|(other, appeared)| other == need && age < *appeared) {
             return Some(false);
         }
-        // Answers are kept only while one of them is a failure.
+        // Lookup results are retained only while at least one is a failure.
         let result = self
             .behavior
             .and_then(|behavior| behavior.heard.iter().find(|(other, _)| other == need));
@@ -51,19 +50,19 @@ impl ContainerRun<'_> {
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConnectionOutcome {
-    /// A program answers.
+    /// The program responds.
     Answered,
-    /// No program listens.
+    /// Nothing listens on the port.
     Refused,
     /// A NetworkPolicy drops it, or the program hangs.
     Unanswered,
 }
 
 impl Runtime {
-    /// The runs of a pod's containers that the machine still has, oldest first.
+    /// The retained runs of a pod's containers, oldest first.
     #[doc(hidden)]
-    pub fn runs_of(&self, pod: &Pod) -> Vec<ContainerRun<'_>> {
-        // A mirror pod has another UID than its static pod.
+    pub fn container_runs(&self, pod: &Pod) -> Vec<ContainerRun<'_>> {
+        // A mirror pod's UID differs from its static pod's.
         let is_mirror = pod.metadata.annotations.get("kubernetes.io/config.mirror").is_some();
         let matches = |other: &Pod| {
             other.metadata.uid == pod.metadata.uid
@@ -95,8 +94,8 @@ impl Runtime {
         &self.rules
     }
 
-    /// The endpoints, with their nodes, that a pod here can be sent to at a port of a Service. None
-    /// when its packets are dropped, because a traffic policy `Local` excludes every endpoint.
+    /// The endpoints of a Service port that a local pod can reach, with their nodes. `None` if packets are
+    /// dropped because traffic policy `Local` excludes every endpoint.
     #[doc(hidden)]
     pub fn reachable_endpoints(
         &self,
@@ -120,7 +119,7 @@ impl Runtime {
         self.config.asks_dns.then(|| endpoints.unwrap_or_default())
     }
 
-    /// The Services that a DNS pod on this machine knows; none when it does not answer.
+    /// The Services cached by a local DNS pod, or `None` if it does not respond.
     #[doc(hidden)]
     pub fn dns_view(&self, now: SimTime, server: &TargetEndpoint) -> Option<&ProxyRules> {
         let (_, hangs, rules) = self.name_server(now, server)?;
@@ -140,7 +139,8 @@ impl Runtime {
         {
             return ConnectionOutcome::Unanswered;
         }
-        match self.program_at(target).filter(|(_, _, process)| process.is_listening(now)) {
+        match self.find_target_container(target).filter(|(_, _, process)| process.is_listening(now))
+        {
             None => ConnectionOutcome::Refused,
             Some((_, _, process)) if process.hangs => ConnectionOutcome::Unanswered,
             Some(_) => ConnectionOutcome::Answered,

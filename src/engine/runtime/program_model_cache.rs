@@ -16,7 +16,7 @@ use crate::programs::shell::CommandBehavior;
 /// A container's application model and the behavior of its command.
 pub(super) type DerivedProgram = (Arc<AppModel>, Option<Box<CommandBehavior>>);
 
-/// A container of a pod, and whether its machine knows of any Service yet.
+/// A pod, a container index, and whether the machine has Service rules yet.
 pub(super) type ProgramKey<'p> = (&'p Pod, ContainerIndex, bool);
 
 /// The cache capacity per machine.
@@ -30,7 +30,7 @@ pub(super) struct ProgramModelCache(Vec<CachedProgram>);
 struct CachedProgram {
     spec: Shared<PodSpec>,
     index: ContainerIndex,
-    knows_services: bool,
+    has_service_rules: bool,
     /// The absent Services that would have changed the result.
     missing: Vec<Str>,
     program: DerivedProgram,
@@ -61,11 +61,12 @@ impl ProgramModelCache {
     /// The cached model of an identical container, provided that its missing Services are still absent.
     pub(super) fn get(
         &self,
-        (pod, index, knows_services): ProgramKey<'_>,
+        (pod, index, has_service_rules): ProgramKey<'_>,
         exists: impl Fn(&str) -> bool,
     ) -> Option<&DerivedProgram> {
         let matches = |entry: &&CachedProgram| {
-            (entry.index, entry.knows_services) == (index, knows_services) && entry.spec == pod.spec
+            (entry.index, entry.has_service_rules) == (index, has_service_rules)
+                && entry.spec == pod.spec
         };
         let entry = self.0.iter().rev().find(matches)?;
         entry.missing.iter().all(|name| !exists(name)).then_some(&entry.program)
@@ -75,7 +76,7 @@ impl ProgramModelCache {
     /// reads the hostname, or a variable.
     pub(super) fn insert(
         &mut self,
-        (pod, index, knows_services): ProgramKey<'_>,
+        (pod, index, has_service_rules): ProgramKey<'_>,
         lookups: ServiceLookupLog,
         program: &DerivedProgram,
     ) {
@@ -95,7 +96,7 @@ impl ProgramModelCache {
         self.0.push(CachedProgram {
             spec,
             index,
-            knows_services,
+            has_service_rules,
             missing,
             program: program.clone(),
         });

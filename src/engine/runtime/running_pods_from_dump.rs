@@ -41,9 +41,8 @@ impl Runtime {
         found.collect()
     }
 
-    /// The node reported no memory pressure, so the containers that were taken over fit on it. Their memory is
-    /// a guess: where the guesses add up to too much, they are scaled down to three quarters of the eviction
-    /// threshold.
+    /// The node reported no memory pressure, so the restored containers must fit. If their estimated memory
+    /// is too high, scales it down to three quarters of the eviction threshold.
     pub(crate) fn fit_memory(&mut self) {
         let (used, max) = (self.used_memory(), self.machine.stock.memory_watched);
         if used <= max {

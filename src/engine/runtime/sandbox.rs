@@ -53,11 +53,11 @@ impl Sandbox {
     }
 }
 
-/// The last usable number in a /24 for pods; .1 is the bridge.
+/// The last usable host octet in a /24 pod CIDR; .1 is the bridge.
 const LAST_HOST: u8 = 254;
 
 impl Runtime {
-    /// A sandbox for `pod` with a fresh address; none when all addresses are taken.
+    /// Allocates a sandbox and an IP for `pod`. Returns `None` if no IP is free.
     pub(super) fn new_sandbox(&mut self, pod: Arc<Pod>) -> Option<(SandboxId, Str)> {
         let (ip, host) = if pod.spec.host_network {
             (self.machine.address.clone(), 0)

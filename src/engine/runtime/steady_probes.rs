@@ -1,4 +1,4 @@
-//! Tells the kubelet which probes can only succeed, so that they may sleep, and when that ends.
+//! Notifies the kubelet when a probe cannot fail and may be skipped, and when that no longer holds.
 //!
 //! Both messages are instantaneous. They are not part of the CRI; the real kubelet keeps probing.
 //!
@@ -13,9 +13,9 @@ use super::container_process::ContainerProcess;
 use super::sandbox::Sandbox;
 use super::{Runtime, handler_specs};
 
-/// The longest that a steady probe waits for its answer. It is less than the shortest period and
-/// timeout, one second, so that no skipped answer could have come after the next one.
-pub(super) const STEADY_WAIT_MAX: Span = Span::millis(500);
+/// The maximum latency of a steady probe. It is below the minimum period and timeout of one second, so
+/// skipped results cannot be reordered.
+pub(super) const MAX_STEADY_LATENCY: Span = Span::millis(500);
 
 impl Runtime {
     /// Whether a probe that just succeeded, without depending on a Service, keeps succeeding until its pod
@@ -30,7 +30,7 @@ impl Runtime {
         // Over time a program only improves: it starts listening, becomes ready and drains its backlog.
         let (delay, outcome) =
             process.probe(now, request, (sandbox.extra_latency, sandbox.not_ready));
-        let is_healthy = outcome == ProbeOutcome::Success && delay <= STEADY_WAIT_MAX;
+        let is_healthy = outcome == ProbeOutcome::Success && delay <= MAX_STEADY_LATENCY;
         let is_last = kind == ProbeKind::Startup || process.terminating;
         if !self.lets_probes_sleep || !is_healthy || is_last || process.failed_until(kind) >= now {
             return false;

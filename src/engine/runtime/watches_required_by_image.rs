@@ -23,12 +23,12 @@ const ROUTES: &str = "providers.kubernetesgateway";
 /// How a program behaves until its initial lists succeed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum UnsyncedBehavior {
-    /// It opens no port, and is not healthy.
+    /// Unhealthy, with no open ports.
     /// Source: kubernetes/ingress-nginx:internal/ingress/controller/{nginx,checker}.go.
     Closed,
     /// Live but not ready, and resolves no names. Source: coredns/coredns:plugin/kubernetes/ready.go.
     Unready,
-    /// It is ready, and has no rule. Source: traefik/traefik:pkg/provider/aggregator/aggregator.go.
+    /// Ready, but with no routes. Source: traefik/traefik:pkg/provider/aggregator/aggregator.go.
     Empty,
 }
 
@@ -113,7 +113,7 @@ pub(super) fn required_watches(pod: &Pod, container: &Container) -> Vec<WatchSpe
                 .any(|name| options.has(&format!("{INGRESS}.{name}")));
             let kinds =
                 &[Kind::Ingress, Kind::Secret, Kind::IngressClass][..if is_local { 2 } else { 3 }];
-            // Without any such option its providers stand in a file.
+            // Without provider flags, the providers are configured in a file.
             let serves_ingress = options.has(INGRESS) || !options.has("providers.");
             let routes = [GATEWAY_CLASS, GATEWAY, HTTP_ROUTE, REFERENCE_GRANT, Kind::Secret];
             let ingresses =

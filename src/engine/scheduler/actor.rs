@@ -44,7 +44,7 @@ const DRIVERS: InformerId = InformerId(102);
 /// Numbered after the informers of `owners`.
 const BUDGETS: InformerId = InformerId(100);
 
-/// Breaks ties between equally good nodes.
+/// The random stream for breaking ties between nodes with equal scores.
 const TIE: Purpose = Purpose::named("scheduler-tie");
 
 /// Identifies the purpose of a scheduler API request.
@@ -97,9 +97,9 @@ pub struct Scheduler {
     pub(super) volumes: Informer<PersistentVolume>,
     classes: Informer<StorageClass>,
     drivers: Informer<CSINode>,
-    /// Pods that have a node and wait for their volumes there.
+    /// Assumed pods that wait for their volumes to be bound.
     pub(super) awaiting_volumes: PodsAwaitingVolumes,
-    /// Pods that have a node and whose device claims are being written.
+    /// Assumed pods whose ResourceClaims are being written.
     pub(super) reserving: ReservingPods,
     pub(super) budgets: Informer<PodDisruptionBudget>,
     pub(super) nominated: Nominator,
@@ -111,9 +111,9 @@ pub struct Scheduler {
     /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `handleSchedulingFailure`;
     /// the gate SchedulerAsyncAPICalls, which ends that, is off by default.
     pub(super) writes_failure: bool,
-    /// Whether FailedScheduling leaves out which taints a pod does not tolerate.
+    /// Whether FailedScheduling messages omit the untolerated taints.
     hides_taints: bool,
-    /// Whether the note of a decision has each plugin's score for each node.
+    /// Whether recorded decisions include per-plugin node scores.
     pub(crate) describes_scores: bool,
     flush: DeadlineTimer,
 }
@@ -166,9 +166,9 @@ impl Scheduler {
         }
     }
 
-    /// Leaves the keys and values of taints out of FailedScheduling.
+    /// Omits taint keys and values from FailedScheduling messages.
     #[must_use]
-    pub(crate) const fn hiding_taints(mut self, hides: bool) -> Self {
+    pub(crate) const fn with_hidden_taints(mut self, hides: bool) -> Self {
         self.hides_taints = hides;
         self
     }
@@ -352,7 +352,7 @@ impl Scheduler {
             (SchedulerRequestTag::Bind(pod, _), Err(status)) => {
                 self.on_binding_failed(cx, &pod, &status)
             }
-            // A condition that could not be written is written with the next failure.
+            // A failed condition write is retried at the next scheduling failure.
             (SchedulerRequestTag::Condition, Ok(_) | Err(_)) => {}
             (SchedulerRequestTag::Volume(pod), result) => self.on_volume_written(pod, result),
             (SchedulerRequestTag::Devices(pod), result) => self.on_claim_written(cx, pod, result),
@@ -363,7 +363,6 @@ impl Scheduler {
         }
     }
 
-    /// Whether every informer has had its first list.
     fn has_synced(&self) -> bool {
         self.pods.has_synced()
             && self.owners.has_synced()

@@ -1,5 +1,4 @@
-//! Tests of the scheduler in a small simulation: its writes, its messages, and which of two
-//! instances writes.
+//! Simulation tests of the scheduler's API writes, messages and leader election.
 
 use crate::api::persistent_volume_claim::SELECTED_NODE;
 use crate::api::pod::{Container, ResourceRequirements};
@@ -8,7 +7,7 @@ use crate::api::{
     Event, Kind, Node, Object, ObjectKey, ObjectMeta, PersistentVolumeClaim, Pod, Quantity,
     ResourceList, Str, Taint, TaintEffect,
 };
-use crate::client::testing::{ClientHarness, TestComponent, cut_off, write};
+use crate::client::testing::{ClientHarness, TestComponent, partition_component, write};
 use crate::kernel::{Sim, Slot, Span, StartReason};
 use crate::scheduler::{Config, Scheduler};
 use crate::wire::scheduler_messages::SchedulerIn;
@@ -33,7 +32,7 @@ impl TestComponent for Scheduler {
 
 type TestSim = Sim<ClientHarness<Scheduler>>;
 
-fn run(schedulers: usize) -> TestSim {
+fn start_sim(schedulers: usize) -> TestSim {
     let scheduler = |number| {
         Scheduler::new(Config::default(), crate::client::testing::BALANCER, format!("m{number}"))
     };
@@ -75,15 +74,15 @@ fn stored_pod(run: &TestSim, name: &str) -> Pod {
     Pod::clone(object.as_kind::<Pod>().expect("a pod"))
 }
 
-/// `reason: message (times)` of every Event.
+/// Formats every Event as `reason: message (count)`.
 fn events(run: &TestSim) -> Vec<String> {
-    let all = run.world().store.all(Kind::Event).filter_map(Object::as_kind::<Event>);
+    let all = run.world().store.list(Kind::Event).filter_map(Object::as_kind::<Event>);
     all.map(|event| format!("{}: {}", event.reason, event.message)).collect()
 }
 
 #[test]
 fn pod_is_bound_to_the_least_allocated_node_with_an_event() {
-    let mut run = run(1);
+    let mut run = start_sim(1);
     write(&mut run, |store| {
         store.put(node("n1", 1000, &[]));
         store.put(node("n2", 4000, &[]));
@@ -97,7 +96,7 @@ fn pod_is_bound_to_the_least_allocated_node_with_an_event() {
 
 #[test]
 fn unschedulable_pod_gets_the_upstream_message_and_is_retried_when_space_frees() {
-    let mut run = run(1);
+    let mut run = start_sim(1);
     write(&mut run, |store| {
         store.put(node("n1", 1000, &[]));
         store.put(node("n2", 2000, &[]));
@@ -129,7 +128,7 @@ fn unschedulable_pod_gets_the_upstream_message_and_is_retried_when_space_frees()
 
 #[test]
 fn empty_cluster_reports_no_nodes_available() {
-    let mut run = run(1);
+    let mut run = start_sim(1);
     write(&mut run, |store| {
         store.put(pod("web", 500));
     });
@@ -146,7 +145,7 @@ fn empty_cluster_reports_no_nodes_available() {
 
 #[test]
 fn standby_scheduler_takes_over_from_a_partitioned_leader() {
-    let mut run = run(2);
+    let mut run = start_sim(2);
     write(&mut run, |store| {
         store.put(node("n1", 10_000, &[]));
     });
@@ -154,7 +153,7 @@ fn standby_scheduler_takes_over_from_a_partitioned_leader() {
     let leads: Vec<bool> = run.world().components.iter().map(Scheduler::is_leader).collect();
     assert_eq!(leads.iter().filter(|leads| **leads).count(), 1, "one leads");
     let leader = leads.iter().position(|leads| *leads).expect("one leads");
-    cut_off(&mut run, leader);
+    partition_component(&mut run, leader);
     write(&mut run, |store| {
         store.put(pod("web", 500));
     });
@@ -165,13 +164,13 @@ fn standby_scheduler_takes_over_from_a_partitioned_leader() {
 
 #[test]
 fn restarted_scheduler_accounts_for_existing_pods() {
-    let mut run = run(1);
+    let mut run = start_sim(1);
     write(&mut run, |store| {
         store.put(node("n1", 1000, &[]));
         store.put(pod("one", 600));
     });
     run.run_for(Span::secs(5));
-    let slot = run.world().component(0);
+    let slot = run.world().component_slot(0);
     run.crash(slot);
     write(&mut run, |store| {
         store.put(pod("two", 600));
@@ -185,7 +184,7 @@ fn restarted_scheduler_accounts_for_existing_pods() {
 
 #[test]
 fn concurrent_bindings_do_not_overcommit_nodes() {
-    let mut run = run(1);
+    let mut run = start_sim(1);
     write(&mut run, |store| {
         for number in 0..10 {
             store.put(node(&format!("n{number}"), 2000, &[]));
@@ -197,7 +196,7 @@ fn concurrent_bindings_do_not_overcommit_nodes() {
     run.run_for(Span::secs(20));
     let store = &run.world().store;
     let mut used = crate::kernel::OrderedMap::new();
-    for pod in store.all(Kind::Pod).filter_map(Object::as_kind::<Pod>) {
+    for pod in store.list(Kind::Pod).filter_map(Object::as_kind::<Pod>) {
         *used.entry(pod.spec.node_name.clone()).or_insert(0) += 1;
     }
     assert_eq!(used.values().copied().collect::<Vec<_>>(), [10; 10], "each node is full");
@@ -218,7 +217,7 @@ fn required_pod_affinity_and_anti_affinity_are_enforced() {
             "labelSelector": {"matchLabels": {"app": app}}, "topologyKey": "name",
         }]})
     };
-    let mut run = run(1);
+    let mut run = start_sim(1);
     write(&mut run, |store| {
         for name in ["n1", "n2"] {
             let mut node = node(name, 4000, &[]);
@@ -251,7 +250,7 @@ fn required_pod_affinity_and_anti_affinity_are_enforced() {
 
 #[test]
 fn gated_pod_is_not_scheduled() {
-    let mut run = run(1);
+    let mut run = start_sim(1);
     write(&mut run, |store| {
         store.put(node("n1", 4000, &[]));
         let json = serde_json::json!({
@@ -266,7 +265,7 @@ fn gated_pod_is_not_scheduled() {
 
 /// Two nodes and a pod with a `WaitForFirstConsumer` claim.
 fn cluster_with_claim() -> TestSim {
-    let mut run = run(1);
+    let mut run = start_sim(1);
     let object = |kind: Kind, json: Value| Object::from_json(kind, json).expect("an object");
     write(&mut run, |store| {
         store.put(node("n1", 1000, &[]));
@@ -339,7 +338,7 @@ fn a_pod_waits_ten_minutes_for_its_volume() {
 
 /// A cluster of `nodes` nodes, each filled by four low-priority pods.
 fn full_cluster(nodes: usize) -> TestSim {
-    let mut run = run(1);
+    let mut run = start_sim(1);
     write(&mut run, |store| {
         for number in 0..nodes {
             store.put(node(&format!("n{number}"), 2000, &[]));
@@ -368,7 +367,7 @@ fn preemption_proceeds_at_the_client_rate_limit() {
             store.put(high_priority_pod(&format!("big-{number}"), 1000));
         }
     });
-    // 80 victims and 40 bindings are 200 calls and more; 50 a second are allowed.
+    // 80 victims and 40 bindings take at least 200 calls, at 50 per second.
     run.run_for(Span::secs(15));
     let placed =
         (0..40).filter(|n| !stored_pod(&run, &format!("big-{n}")).spec.node_name.is_empty());

@@ -72,7 +72,7 @@ impl AffinityIndex {
         }
     }
 
-    /// Whether its classes are fine enough for the terms of `pod`.
+    /// Whether the classes distinguish all labels that the terms of `pod` use.
     pub(super) fn supports(&self, pod: &Pod) -> bool {
         self.uses_per_pod_labels || !references_per_pod_labels(pod)
     }

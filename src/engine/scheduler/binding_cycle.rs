@@ -24,9 +24,9 @@ const UNSCHEDULABLE: Str = arcstr::literal!("Unschedulable");
 const SCHEDULER_ERROR: Str = arcstr::literal!("SchedulerError");
 const SCHEDULED: Str = arcstr::literal!("Scheduled");
 const FAILED_SCHEDULING: Str = arcstr::literal!("FailedScheduling");
-/// Longer messages are cut in events.
+/// Longer Event messages are truncated.
 /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `truncateMessage`.
-const MESSAGE_LENGTH_MAX: usize = 1024;
+const MAX_MESSAGE_LENGTH: usize = 1024;
 
 impl Scheduler {
     /// Whether to skip a pod because it is being deleted or is already assumed.
@@ -187,7 +187,7 @@ impl Scheduler {
     }
 }
 
-/// The FailedScheduling message; empty when there is a node.
+/// The FailedScheduling message, or empty if a node was found.
 fn failure_message(outcome: &ScheduleResult) -> Str {
     match outcome {
         ScheduleResult::Node(_) => Str::new(),
@@ -196,11 +196,11 @@ fn failure_message(outcome: &ScheduleResult) -> Str {
     }
 }
 
-/// At most 1024 bytes, with dots at the end when something was cut.
+/// Truncates to 1024 bytes, ending in an ellipsis.
 fn truncate_message(message: &Str) -> Str {
-    if message.len() <= MESSAGE_LENGTH_MAX {
+    if message.len() <= MAX_MESSAGE_LENGTH {
         return message.clone();
     }
-    let end = (0..=MESSAGE_LENGTH_MAX - 4).rev().find(|at| message.is_char_boundary(*at));
+    let end = (0..=MAX_MESSAGE_LENGTH - 4).rev().find(|at| message.is_char_boundary(*at));
     format!("{} ...", &message[..end.unwrap_or(0)]).into()
 }

@@ -43,7 +43,7 @@ pub enum ClusterEvent {
 impl ClusterEvent {
     /// The event for a node update, or `None` if no field that plugins use changed.
     ///
-    /// Heart-beats change nothing here: status conditions reach the scheduler as taints.
+    /// Heartbeats are ignored, since node conditions reach the scheduler as taints.
     pub fn of_node_update(old: &Arc<Node>, new: &Arc<Node>) -> Option<ClusterEvent> {
         let same = old.metadata.labels == new.metadata.labels
             && old.spec.unschedulable == new.spec.unschedulable
@@ -55,12 +55,11 @@ impl ClusterEvent {
     }
 }
 
-/// The labels of a node, as events carry it.
 pub fn labels_of(node: &Node) -> &Labels {
     &node.metadata.labels
 }
 
-/// The taints that keep new pods off a node.
+/// The taints that prevent scheduling on a node.
 pub fn blocking_taints(node: &Node) -> impl Iterator<Item = &Taint> {
     node.spec.taints.iter().filter(|taint| taint.effect.forbids_placing())
 }

@@ -1,8 +1,8 @@
 //! The scheduler's snapshot of the cluster: nodes with their bound and assumed pods.
 //!
-//! Upstream keeps a cache and copies what changed into a snapshot before every cycle, since events
-//! arrive while plugins run in parallel. Here events and cycles never overlap, so the cache is the
-//! snapshot. Every event costs the same, however large the cluster is.
+//! Upstream copies changes from its cache into a snapshot before every cycle, since events arrive while
+//! plugins run. Here events and cycles never overlap, so the cache is the snapshot. The cost of an event is
+//! independent of cluster size.
 //!
 //! An *assumed* pod counts on its node as soon as it is scheduled, before the binding is confirmed. Otherwise
 //! later cycles would reuse its resources.
@@ -26,13 +26,12 @@ use super::volume_binder::StorageCache;
 use super::zone_round_robin::NodeOrder;
 use crate::api::LabelSelector;
 
-/// A pod on a node.
 #[derive(Clone, Debug)]
 struct AssignedPod {
     info: Arc<PodInfo>,
     node: NodeId,
     class: Option<ClassId>,
-    /// Its class in the affinity index, once there is one.
+    /// The pod's class in the affinity index, if the index is built.
     affinity_class: u64,
     assumed: bool,
 }
@@ -40,9 +39,9 @@ struct AssignedPod {
 /// The nodes and the pods assigned to them.
 #[derive(Clone, Debug, Default)]
 pub struct Snapshot {
-    /// Whether no kubelet declares features yet, as before 1.36.
+    /// Whether declared node features are ignored, as before 1.36.
     pub(super) ignores_declared_features: bool,
-    /// Whether FailedScheduling leaves out which taints a pod does not tolerate.
+    /// Whether FailedScheduling messages omit the untolerated taints.
     pub(super) hides_taints: bool,
     nodes: Vec<NodeInfo>,
     /// The change counter of each node, starting at 1.
@@ -58,7 +57,7 @@ pub struct Snapshot {
     /// Built when the first pod with inter-pod affinity appears.
     affinity: Option<AffinityIndex>,
     images: ImageIndex,
-    /// How many pods there are of each priority.
+    /// The pod count for each priority.
     priorities: OrderedMap<i32, usize>,
     /// Assigned pods with required anti-affinity.
     with_anti_affinity: OrderedSet<Uid>,
@@ -78,7 +77,7 @@ impl Snapshot {
     /// Adds or updates a node.
     pub fn set_node(&mut self, node: Arc<Node>) {
         let id = self.get_or_insert_node(&node.metadata.name);
-        let values = self.topology.values_of(&node.metadata.labels);
+        let values = self.topology.intern_values(&node.metadata.labels);
         self.bump_generation(id);
         let info = &mut self.nodes[id.index()];
         let old = info.node.clone();
@@ -101,7 +100,7 @@ impl Snapshot {
         self.has_seen_soft_taints |= info.has_mild_taints;
     }
 
-    /// Whether a node has ever had a taint with the effect `PreferNoSchedule`; in most clusters none has.
+    /// Whether any node has ever had a `PreferNoSchedule` taint, which is rare.
     pub const fn has_seen_mild_taints(&self) -> bool {
         self.has_seen_soft_taints
     }
@@ -233,7 +232,7 @@ impl Snapshot {
         self.pod_count += 1;
     }
 
-    /// Builds the affinity index if the terms of `pod` need one, or a finer one: twice at most.
+    /// Builds or refines the affinity index if the terms of `pod` require it. This happens at most twice.
     fn index_affinity_for(&mut self, pod: &Pod) {
         if all_terms(pod).next().is_none()
             || self.affinity.as_ref().is_some_and(|index| index.supports(pod))
@@ -256,9 +255,8 @@ impl Snapshot {
         self.affinity.as_ref().map(|index| index.related_classes(pod)).unwrap_or_default()
     }
 
-    /// For each present node with pods of a class: its value of a topology key, if it has one, and
-    /// the number of those pods.
-    pub(super) fn values_of<'s>(
+    /// The topology value, if any, and the pod count for each existing node with pods of a class.
+    pub(super) fn topology_counts<'s>(
         &'s self,
         class: &'s AffinityClass,
         key: KeyId,
@@ -309,7 +307,7 @@ impl Snapshot {
         self.order.list()
     }
 
-    /// The order, as of the last [`Snapshot::order`].
+    /// The node order as of the last [`Snapshot::order`] call.
     pub fn listed(&self) -> &[NodeId] {
         self.order.list()
     }
@@ -330,7 +328,7 @@ impl Snapshot {
         self.nodes.len()
     }
 
-    /// A present node, by name.
+    /// Looks up an existing node by name.
     pub fn find(&self, name: &str) -> Option<&NodeInfo> {
         let id = self.by_name.get(name)?;
         Some(self.node(*id)).filter(|info| info.node.is_some())
@@ -341,7 +339,7 @@ impl Snapshot {
         self.nodes.iter().filter(|info| info.node.is_some())
     }
 
-    /// A pod that is on a node.
+    /// Looks up an assigned pod.
     pub fn pod(&self, uid: Uid) -> Option<&Arc<PodInfo>> {
         self.pods.get(&uid).map(|placed| &placed.info)
     }
@@ -356,7 +354,7 @@ impl Snapshot {
         self.with_scored_affinity.iter().copied().collect()
     }
 
-    /// The node that the pod is on, if it is present.
+    /// The pod's node, if that node exists.
     pub fn present_node_of(&self, uid: Uid) -> Option<NodeId> {
         let node = self.pods.get(&uid)?.node;
         self.node(node).node.is_some().then_some(node)
@@ -391,12 +389,11 @@ impl Snapshot {
         self.priorities.first_key_value().is_some_and(|(lowest, _)| *lowest < priority)
     }
 
-    /// How many pods are on nodes.
     pub const fn pod_count(&self) -> usize {
         self.pod_count
     }
 
-    /// Images on nodes.
+    /// The index of the images on each node.
     pub const fn images(&self) -> &ImageIndex {
         &self.images
     }
@@ -419,8 +416,8 @@ impl Snapshot {
         let id = self.topology.register(name);
         for info in &mut self.nodes {
             if let Some(node) = &info.node {
-                let values = self.topology.values_of(&node.metadata.labels);
-                self.topology.count_node_in(id, values[id.index()]);
+                let values = self.topology.intern_values(&node.metadata.labels);
+                self.topology.count_node_for_key(id, values[id.index()]);
                 self.topology.set_node_values(info.id, &values);
                 info.set_values(values);
             }
@@ -433,7 +430,7 @@ impl Snapshot {
         self.spread.group(namespace, selector, &self.nodes)
     }
 
-    /// How many pods of the group are in each value of the key, over all present nodes.
+    /// The group's pod count for each value of the topology key, across existing nodes.
     pub fn spread_by_value(&mut self, group: GroupId, key: KeyId) -> &[u32] {
         self.spread.by_value(group, key, &self.nodes)
     }

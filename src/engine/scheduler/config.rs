@@ -25,9 +25,9 @@ pub const NAME: Str = arcstr::literal!("default-scheduler");
 pub struct Config {
     /// The share of nodes that must be feasible before the search stops [%]. 0 adapts to the cluster size.
     pub percentage_of_nodes_to_score: u32,
-    /// First back-off of a pod \[s\]. Default: 1.
+    /// The initial pod backoff in seconds. Default: 1.
     pub pod_initial_backoff_seconds: u64,
-    /// Longest back-off of a pod \[s\]. Default: 10.
+    /// The maximum pod backoff in seconds. Default: 10.
     pub pod_max_backoff_seconds: u64,
     /// The maximum time that a pod stays in the unschedulable pool. Default: 5 min.
     pub pod_max_in_unschedulable: Span,
@@ -38,14 +38,14 @@ pub struct Config {
     pub extended_resources_by_class: bool,
     /// Whether a node must declare the features that a pod requires. Default: true (since 1.36).
     pub node_declared_features: bool,
-    /// Calls per second. Default: 50.
+    /// The API request rate limit, per second. Default: 50.
     pub kube_api_qps: u32,
     /// The burst limit for API calls. Default: 100.
     pub kube_api_burst: u32,
     /// How long candidates wait before replacing an unresponsive leader. Zero disables leader election.
     /// Default: 15 s.
     pub leader_elect_lease_duration: Span,
-    /// A leader that cannot renew gives up after this. Default: 10 s.
+    /// How long the leader retries renewal before it steps down. Default: 10 s.
     pub leader_elect_renew_deadline: Span,
     /// The interval between election attempts. Default: 2 s.
     pub leader_elect_retry_period: Span,
@@ -89,20 +89,20 @@ impl Default for Config {
 
 /// How much virtual time a scheduling cycle takes.
 ///
-/// Simplified: upstream takes as long as its processor needs. These figures are fitted to the
-/// thresholds of scheduler_perf at 5,000 nodes: 500 nodes filtered and scored take 1.3 ms, which
-/// is 770 pods per second (SchedulingBasic: 680 to 810); walking over all nodes for topology
-/// spreading takes 2.5 ms more, 260 pods per second (TopologySpreading: 160 to 460).
+/// Simplified: real cycle time depends on the CPU. These values are fitted to the scheduler_perf thresholds
+/// at 5,000 nodes. Filtering and scoring 500 nodes takes 1.3 ms, or 770 pods per second (SchedulingBasic: 680
+/// to 810). Scanning all nodes for topology spreading adds 2.5 ms, giving 260 pods per second
+/// (TopologySpreading: 160 to 460).
 /// Source: kubernetes/kubernetes:test/integration/scheduler_perf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CycleCost {
     /// The fixed cost of every cycle.
     pub base: Span,
-    /// Per node that is filtered.
+    /// The cost per filtered node.
     pub filtered: Span,
-    /// Per node that is scored.
+    /// The cost per scored node.
     pub scored: Span,
-    /// Per node whose pods are counted for topology spreading.
+    /// The cost per node scanned for topology spreading.
     pub counted: Span,
 }
 
@@ -134,7 +134,7 @@ impl Config {
         ClientConfig::new(USER).limited_to(self.kube_api_qps, self.kube_api_burst)
     }
 
-    /// Whether only the scheduler that holds the Lease works (`--leader-elect`).
+    /// Whether leader election is enabled (`--leader-elect`).
     pub(super) const fn elects_leader(&self) -> bool {
         self.leader_elect_lease_duration.as_nanos() != 0
     }
@@ -209,8 +209,8 @@ impl SettingValue for ScoringStrategy {
     }
 }
 
-/// The source of the default plugin weights.
-const PLUGINS: &str = "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go";
+const WEIGHTS_SOURCE: &str =
+    "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go";
 
 /// The settings that a scenario can override.
 pub const SETTINGS: &[Setting<Config>] = &[
@@ -308,11 +308,11 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "profiles",
         "kubernetes/kubernetes:pkg/scheduler/apis/config/types.go (there a list in a file)"
     ),
-    setting!(Config, weights.taint_toleration, "TaintToleration.weight", PLUGINS, "0"),
-    setting!(Config, weights.node_affinity, "NodeAffinity.weight", PLUGINS, "0"),
-    setting!(Config, weights.node_resources_fit, "NodeResourcesFit.weight", PLUGINS, "0"),
-    setting!(Config, weights.pod_topology_spread, "PodTopologySpread.weight", PLUGINS, "0"),
-    setting!(Config, weights.inter_pod_affinity, "InterPodAffinity.weight", PLUGINS, "0"),
+    setting!(Config, weights.taint_toleration, "TaintToleration.weight", WEIGHTS_SOURCE, "0"),
+    setting!(Config, weights.node_affinity, "NodeAffinity.weight", WEIGHTS_SOURCE, "0"),
+    setting!(Config, weights.node_resources_fit, "NodeResourcesFit.weight", WEIGHTS_SOURCE, "0"),
+    setting!(Config, weights.pod_topology_spread, "PodTopologySpread.weight", WEIGHTS_SOURCE, "0"),
+    setting!(Config, weights.inter_pod_affinity, "InterPodAffinity.weight", WEIGHTS_SOURCE, "0"),
     setting!(
         Config,
         hard_pod_affinity_weight,
@@ -324,12 +324,12 @@ pub const SETTINGS: &[Setting<Config>] = &[
         Config,
         weights.node_resources_balanced_allocation,
         "NodeResourcesBalancedAllocation.weight",
-        PLUGINS,
+        WEIGHTS_SOURCE,
         "0"
     ),
-    setting!(Config, weights.image_locality, "ImageLocality.weight", PLUGINS, "0"),
-    setting!(Config, weights.volume_binding, "VolumeBinding.weight", PLUGINS, "0"),
-    setting!(Config, weights.dynamic_resources, "DynamicResources.weight", PLUGINS, "0"),
+    setting!(Config, weights.image_locality, "ImageLocality.weight", WEIGHTS_SOURCE, "0"),
+    setting!(Config, weights.volume_binding, "VolumeBinding.weight", WEIGHTS_SOURCE, "0"),
+    setting!(Config, weights.dynamic_resources, "DynamicResources.weight", WEIGHTS_SOURCE, "0"),
     setting!(
         Config,
         node_declared_features,
@@ -377,7 +377,7 @@ mod tests {
     }
 
     #[test]
-    fn five_thousand_nodes_are_scheduled_as_fast_as_upstream_does() {
+    fn throughput_at_5000_nodes_matches_upstream() {
         let cost = CycleCost::default();
         let basic = CycleWork { filtered: 500, scored: 500, counted: 0 };
         let per_second = 1_000_000_000 / cost.of(basic).as_nanos();

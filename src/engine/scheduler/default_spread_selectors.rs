@@ -13,7 +13,7 @@ use crate::kernel::{FixedMap, OrderedMap};
 pub use crate::aliases::scheduler_default_spread_selectors::*;
 
 /// The memo is cleared at this size. Each StatefulSet pod has unique labels, and so its own entry.
-const MEMO_MAX: usize = 1024;
+const MAX_MEMO_ENTRIES: usize = 1024;
 
 /// A pod's labels, owner and namespace.
 type SelectorMemoKey = (Labels, Option<(Kind, ObjectKey)>, Str);
@@ -26,9 +26,9 @@ pub struct SpreadSelectors {
     /// Selectors of ReplicaSets, StatefulSets and ReplicationControllers.
     sets: FixedMap<(Kind, ObjectKey), (LabelSelector, u64)>,
     memo: FixedMap<SelectorMemoKey, MemoizedSelector>,
-    /// Grows with every change of a Service's selector.
+    /// Incremented when a Service's selector changes.
     services_version: u64,
-    /// Grows with every new or changed selector of a set.
+    /// Incremented when a controller's selector is added or changed.
     stamp: u64,
 }
 
@@ -68,8 +68,7 @@ impl SpreadSelectors {
         }
     }
 
-    /// The selector of the pod's Services and of the set that owns it, joined; none when it belongs
-    /// to none of them.
+    /// Merges the selectors of the pod's Services and its controller. Returns `None` if it has neither.
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/helper/spread.go.
     pub fn default_selector(&mut self, pod: &Pod) -> Option<Arc<LabelSelector>> {
@@ -93,7 +92,7 @@ impl SpreadSelectors {
         let selector = (!joined.is_empty()).then(|| Arc::new(joined));
         let services_version = self.services_version;
         let entry = MemoizedSelector { services_version, set_stamp, selector: selector.clone() };
-        if self.memo.len() >= MEMO_MAX {
+        if self.memo.len() >= MAX_MEMO_ENTRIES {
             self.memo.clear();
         }
         self.memo.insert(memo_key, entry);

@@ -63,8 +63,10 @@ impl Scheduler {
         }
         match (new_state, new) {
             (SchedulingState::Pending, Some(pod)) => {
-                self.reserving.devices.is_wanted |= pod.spec.rest.get("resourceClaims").is_some()
-                    || self.config.extended_resources_by_class && requests_extended_resources(&pod);
+                self.reserving.devices.is_requested |=
+                    pod.spec.rest.get("resourceClaims").is_some()
+                        || self.config.extended_resources_by_class
+                            && requests_extended_resources(&pod);
                 // An assumed pod appears pending while its binding is in flight.
                 if !self.snapshot.is_assumed(uid) {
                     if old.is_none() {
@@ -164,7 +166,7 @@ impl Scheduler {
 
     pub(super) fn on_class(&mut self, name: &Str, class: Option<Arc<StorageClass>>, now: SimTime) {
         let exists = class.is_some();
-        self.reserving.capacities.is_wanted |=
+        self.reserving.capacities.is_requested |=
             class.as_ref().is_some_and(|class| class.waits() && class.has_csi_driver());
         self.snapshot.claims.set_class(name, class);
         if exists {

@@ -40,7 +40,7 @@ pub struct InsufficientResources {
     pub cpu: bool,
     pub memory: bool,
     pub ephemeral_storage: bool,
-    /// Anything else, by name.
+    /// The names of the insufficient scalar resources.
     pub scalar: Option<Arc<[Str]>>,
 }
 
@@ -116,7 +116,7 @@ impl FilterRejection {
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/types.go `FitError.Error`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FitError {
-    /// How many nodes there are.
+    /// The total number of nodes.
     pub nodes: usize,
     /// The PreFilter message, if PreFilter rejected the pod.
     pub pre_filter: String,
@@ -160,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reasons_are_counted_and_sorted_as_texts() {
+    fn reasons_are_counted_and_sorted_as_strings() {
         let mut error = FitError { nodes: 13, ..FitError::default() };
         error.count(&FilterReason::Plain("node(s) were unschedulable"), 2);
         let short =

@@ -1,11 +1,10 @@
-//! The scheduling framework: its extension points and the closed list of plugins at them.
+//! The scheduling framework: its extension points and the plugins that run at each.
 //!
-//! A plugin is a value with a few functions; what it computes once per pod is its *state*, which
-//! the framework keeps for the cycle and hands back for every node. All calls are static: the list
-//! is known at compile time, so a node that fits costs a few comparisons and no allocation.
+//! A plugin computes its *state* once per pod. The framework stores it for the cycle and passes it back for
+//! every node. Dispatch is static, so filtering a feasible node costs a few comparisons and no allocation.
 //!
-//! To add a plugin: a file in `plugins/`, a variant in [`PluginId`], a line in [`PLUGINS`] (both in
-//! `plugin_list`), a line at each extension point below.
+//! To add a plugin, add a file in `plugins/`, a variant in [`PluginId`], an entry in [`PLUGINS`] (both in
+//! `plugin_list`), and a line at each extension point below.
 
 use super::cluster_events::ClusterEvent;
 use super::cluster_snapshot::Snapshot;
@@ -39,7 +38,7 @@ pub const MAX_NODE_SCORE: i64 = 100;
 /// The result of PreFilter for a pod.
 #[derive(Clone, Debug)]
 pub enum PreFiltered<S> {
-    /// Nothing to filter: the plugin is left out for this pod.
+    /// The plugin's Filter is skipped for this pod.
     Skip,
     /// Filter runs with this state.
     Ready(S),
@@ -49,7 +48,7 @@ pub enum PreFiltered<S> {
     Rejected(FilterRejection),
 }
 
-/// A plugin that rules nodes out.
+/// A plugin that filters out infeasible nodes.
 pub trait FilterPlugin {
     /// The state computed once per pod.
     type State;
@@ -67,11 +66,11 @@ pub trait FilterPlugin {
         node: &NodeInfo,
     ) -> Result<(), FilterRejection>;
 
-    /// Whether `event` may make a pod fit that this plugin has refused.
+    /// The queueing hint: whether `event` may make a pod rejected by this plugin schedulable.
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool;
 }
 
-/// A plugin that prefers some nodes over others.
+/// A plugin that ranks feasible nodes.
 pub trait ScorePlugin {
     /// The state computed once per pod.
     type State;
@@ -123,28 +122,23 @@ pub fn default_normalize(scores: &mut [i64], reverse: bool) {
     }
 }
 
-/// The plugins of the default profile, configured.
+/// The configured plugins of a scheduling profile.
 #[derive(Clone, Debug, Default)]
 pub struct Profile {
-    /// Keeps pods off cordoned nodes.
     pub node_unschedulable: NodeUnschedulable,
-    /// Honours a node that the pod names.
     pub node_name: NodeName,
     pub taint_toleration: TaintToleration,
-    /// Node selectors and node affinity.
     pub node_affinity: NodeAffinity,
     pub node_ports: NodePorts,
     pub node_resources_fit: NodeResourcesFit,
     pub volume_restrictions: VolumeRestrictions,
     pub node_volume_limits: NodeVolumeLimits,
     pub volume_binding: VolumeBinding,
-    /// Volumes that are labelled with a zone.
     pub volume_zone: VolumeZone,
     pub pod_topology_spread: PodTopologySpread,
     pub inter_pod_affinity: InterPodAffinity,
     pub dynamic_resources: DynamicResources,
     pub node_declared_features: NodeDeclaredFeatures,
-    /// Equal use of CPU and memory.
     pub node_resources_balanced_allocation: NodeResourcesBalancedAllocation,
     pub image_locality: ImageLocality,
     pub weights: Weights,
@@ -237,9 +231,9 @@ macro_rules! filters {
                 Ok((states, narrowed))
             }
 
-            /// Runs Filter of every plugin, in order, until one refuses.
+            /// Runs each Filter plugin in order until one rejects the node.
             ///
-            /// Errors: the first refusal.
+            /// Errors: the first rejection.
             #[inline]
             pub fn filter(
                 &self,
@@ -253,7 +247,7 @@ macro_rules! filters {
                 Ok(())
             }
 
-            /// Whether one of the plugins that refused the pod thinks that `event` may help.
+            /// Whether any plugin that rejected the pod requeues it on `event`.
             pub fn hint(&self, refused_by: PluginSet, pod: &PodInfo, event: &ClusterEvent) -> bool {
                 refused_by.iter().any(|plugin| match plugin {
                     $(PluginId::$plugin => self.$field.hint(pod, event),)*
@@ -321,17 +315,16 @@ pub struct PluginScores {
     pub scores: Vec<i64>,
 }
 
-/// The score table of one pod; its memory is used again for the next.
+/// The scores for one pod. The buffers are reused across cycles.
 #[derive(Clone, Debug, Default)]
 pub struct ScoreTable {
     columns: Vec<PluginScores>,
     used: usize,
-    /// The sums, by candidate.
+    /// The total score of each candidate node.
     pub totals: Vec<i64>,
 }
 
 impl ScoreTable {
-    /// Empties the table.
     pub(super) fn clear(&mut self) {
         self.used = 0;
         self.totals.clear();
@@ -354,7 +347,6 @@ impl ScoreTable {
     }
 }
 
-/// Multiplies the scores of a plugin with its weight, and adds them to the sums.
 fn add_weighted(scores: &mut [i64], weight: i64, totals: &mut [i64]) {
     if weight != 1 {
         scores.iter_mut().for_each(|score| *score *= weight);
@@ -365,8 +357,7 @@ fn add_weighted(scores: &mut [i64], weight: i64, totals: &mut [i64]) {
 macro_rules! scores {
     ($($field:ident: $plugin:ident),* $(,)?) => {
         impl Profile {
-            /// Runs PreScore, Score and NormalizeScore of every plugin over the suitable nodes
-            /// and adds up the weighted scores.
+            /// Runs PreScore, Score and NormalizeScore on the feasible nodes and sums the weighted scores.
             pub(super) fn score(
                 &self,
                 pod: &PodInfo,
@@ -386,7 +377,7 @@ macro_rules! scores {
                     if let Some(score) = same {
                         column.resize(nodes.len(), score);
                     } else if <$plugin as ScorePlugin>::OF_ONE_NODE {
-                        let mut known = memory.scores_of(PluginId::$plugin);
+                        let mut known = memory.plugin_scores(PluginId::$plugin);
                         column.extend(nodes.iter().map(|node| {
                             known.get(*node, snapshot.changes_of(*node), || {
                                 self.$field.score(&state, snapshot.node(*node), snapshot)
@@ -441,7 +432,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn scores_are_scaled_by_the_highest() {
+    fn scores_are_normalized_to_the_maximum() {
         let mut scores = [1, 4, 0];
         default_normalize(&mut scores, false);
         assert_eq!(scores, [25, 100, 0]);

@@ -13,7 +13,7 @@ pub use crate::aliases::scheduler_image_index::*;
 pub struct ImageState {
     /// The most recently reported size \[bytes\].
     pub size: i64,
-    /// How many nodes have it.
+    /// The number of nodes that have the image.
     pub nodes: u32,
     bits: Vec<u64>,
 }
@@ -62,7 +62,7 @@ impl ImageIndex {
 }
 
 impl ImageState {
-    /// Whether the node has it.
+    /// Whether the image is present on the node.
     #[inline]
     pub fn is_on(&self, node: NodeId) -> bool {
         let word = self.bits.get(node.index() / 64).copied().unwrap_or(0);

@@ -1,6 +1,6 @@
 //! A cache for kinds that few clusters have; their watch starts only on first use.
 //!
-//! Simplified: upstream watches always.
+//! Simplified: upstream always watches these kinds.
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::client::InformerUpdate;

@@ -1,11 +1,11 @@
-//! The scheduler: assigns every pod a node by queue, filter, score, reserve, bind.
+//! The scheduler: assigns pods to nodes through the queue, filter, score, reserve and bind stages.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `resource_amounts` | pod requests and node resources |
 //! | `cluster_snapshot` `node_info` `zone_round_robin` | the cluster snapshot |
 //! | `topology_interning` `spread_count_index` `affinity_index` `image_index` `default_spread_selectors` `owner_informers` `volume_binder` `volumes_by_node` | indexes for plugins |
-//! | `framework` `plugin_list` | the extension points and the closed list of plugins |
+//! | `framework` `plugin_list` | extension points and the plugin registry |
 //! | `plugins/` | one file per plugin |
 //! | `fit_error` | filter failure reasons, with Kubernetes' messages |
 //! | `cluster_events` | cluster events that requeue unschedulable pods |

@@ -17,7 +17,6 @@ use super::volume_binder::claim_names;
 pub struct NodeId(pub u32);
 
 impl NodeId {
-    /// As an index into tables by node.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
@@ -33,7 +32,6 @@ pub struct HostPort {
     pub port: i32,
 }
 
-/// Every address of a node.
 const ALL_ADDRESSES: Str = arcstr::literal!("0.0.0.0");
 
 impl HostPort {
@@ -117,15 +115,15 @@ pub struct NodeInfo {
     /// `None` while pods refer to a node that is not in the cache.
     pub node: Option<Arc<Node>>,
     pub name: Str,
-    /// Whether it is cordoned.
+    /// Whether the node is cordoned.
     pub unschedulable: bool,
-    /// Whether it has taints that keep pods off (NoSchedule, NoExecute).
+    /// Whether the node has `NoSchedule` or `NoExecute` taints.
     pub has_barring_taints: bool,
     /// Whether the node has `PreferNoSchedule` taints.
     pub has_mild_taints: bool,
     /// The resources available to pods.
     pub allocatable: Resources,
-    /// How many pods it may run.
+    /// The maximum number of pods.
     pub allowed_pods: i64,
     /// The total requests of the node's pods.
     pub requested: Resources,
@@ -133,9 +131,9 @@ pub struct NodeInfo {
     pub non_zero_milli_cpu: i64,
     /// Requested memory, with the non-zero defaults used for scoring \[bytes\].
     pub non_zero_memory: i64,
-    /// Its pods, in no order.
+    /// The pods on the node, unordered.
     pub pods: Vec<Uid>,
-    /// Host ports that are taken.
+    /// The host ports in use.
     pub ports: Vec<HostPort>,
     /// The number of PVC references, counting a shared claim once per pod.
     pub claims: usize,
@@ -154,7 +152,7 @@ struct TopologyValues {
 }
 
 impl TopologyValues {
-    fn of(all: Vec<ValueId>) -> Self {
+    fn new(all: Vec<ValueId>) -> Self {
         let mut inline = [ValueId::MISSING; INLINE_KEYS];
         inline.iter_mut().zip(&all).for_each(|(slot, value)| *slot = *value);
         TopologyValues { inline, all }
@@ -179,7 +177,7 @@ impl NodeInfo {
             pods: Vec::new(),
             ports: Vec::new(),
             claims: 0,
-            topology: TopologyValues::of(Vec::new()),
+            topology: TopologyValues::new(Vec::new()),
         }
     }
 
@@ -203,12 +201,11 @@ impl NodeInfo {
         self.node.as_ref().map_or(&[], |node| &node.spec.taints)
     }
 
-    /// How many pods are on it.
     pub fn pod_count(&self) -> i64 {
         i64::try_from(self.pods.len()).unwrap_or(i64::MAX)
     }
 
-    /// Its value of a topology key; [`ValueId::MISSING`] without that label.
+    /// The node's value for a topology key, or [`ValueId::MISSING`] if it lacks the label.
     #[inline]
     pub fn value(&self, key: KeyId) -> ValueId {
         let index = key.index();
@@ -218,16 +215,16 @@ impl NodeInfo {
         }
     }
 
-    /// Its values of all registered topology keys.
+    /// The node's value for each registered topology key.
     pub fn values(&self) -> &[ValueId] {
         &self.topology.all
     }
 
     pub(super) fn set_values(&mut self, values: Vec<ValueId>) {
-        self.topology = TopologyValues::of(values);
+        self.topology = TopologyValues::new(values);
     }
 
-    /// Whether none of `ports` is taken.
+    /// Whether all of `ports` are free.
     pub fn has_free(&self, ports: &[HostPort]) -> bool {
         !ports.iter().any(|port| self.ports.iter().any(|taken| taken.conflicts(port)))
     }

@@ -1,4 +1,4 @@
-//! The closed list of plugins: names, weights, extension points.
+//! The plugin registry: names, weights and extension points.
 
 /// Identifies a plugin by its index in [`PLUGINS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -7,15 +7,15 @@ pub enum PluginId {
     PrioritySort,
     /// Keeps pods off cordoned nodes.
     NodeUnschedulable,
-    /// Honours a node that the pod names.
+    /// Restricts a pod to the node in `spec.nodeName`.
     NodeName,
-    /// Keeps pods off taints that they do not tolerate.
+    /// Filters out nodes with untolerated taints.
     TaintToleration,
     /// Node selectors and node affinity.
     NodeAffinity,
-    /// Host ports.
+    /// Checks for host port conflicts.
     NodePorts,
-    /// CPU, memory and the rest.
+    /// Checks resource requests against the node's allocatable resources.
     NodeResourcesFit,
     /// Enforces claims that only one pod may use.
     VolumeRestrictions,
@@ -23,7 +23,7 @@ pub enum PluginId {
     NodeVolumeLimits,
     /// Binds PersistentVolumeClaims.
     VolumeBinding,
-    /// Volumes that are labelled with a zone.
+    /// Checks the zone labels of volumes.
     VolumeZone,
     /// Topology spread constraints.
     PodTopologySpread,
@@ -31,9 +31,9 @@ pub enum PluginId {
     InterPodAffinity,
     /// Allocates devices for ResourceClaims.
     DynamicResources,
-    /// Equal use of CPU and memory.
+    /// Prefers nodes with balanced CPU and memory usage.
     NodeResourcesBalancedAllocation,
-    /// Nodes that already have the images.
+    /// Prefers nodes that already have the pod's images.
     ImageLocality,
     /// Posts the binding.
     DefaultBinder,
@@ -50,11 +50,11 @@ pub enum ExtensionPoint {
     PreFilter,
     /// Checks whether the pod fits one node.
     Filter,
-    /// Once per pod, when suitable nodes are known.
+    /// Runs once per pod, after the feasible nodes are known.
     PreScore,
     /// Scores one feasible node.
     Score,
-    /// Once over all scores of a plugin: bring them to 0 ..= 100.
+    /// Scales a plugin's scores to 0 ..= 100.
     NormalizeScore,
     /// Writes the binding.
     Bind,
@@ -64,7 +64,7 @@ pub enum ExtensionPoint {
 #[derive(Clone, Copy, Debug)]
 pub struct PluginEntry {
     pub id: PluginId,
-    /// Its name, as in a KubeSchedulerConfiguration.
+    /// The name used in a KubeSchedulerConfiguration.
     pub name: &'static str,
     /// The score weight; 0 if the plugin does not score.
     pub weight: i64,
@@ -143,18 +143,17 @@ const fn entry(
 }
 
 impl PluginId {
-    /// The plugin's line in [`PLUGINS`].
+    /// The plugin's entry in [`PLUGINS`].
     pub const fn entry(self) -> &'static PluginEntry {
         &PLUGINS[self as usize]
     }
 
-    /// The plugin's name.
     pub const fn name(self) -> &'static str {
         self.entry().name
     }
 }
 
-/// A set of plugins: a bit for each.
+/// A bitset of plugins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PluginSet(u32);
 
@@ -173,17 +172,17 @@ impl PluginSet {
         self.0 == 0
     }
 
-    /// Whether every member is one of `others`.
+    /// Whether this is a subset of `others`.
     pub fn is_within(self, others: &[PluginId]) -> bool {
         others.iter().fold(self.0, |left, other| left & !(1 << *other as u32)) == 0
     }
 
-    /// Whether the two have a member in common.
+    /// Whether the two sets intersect.
     pub const fn meets(self, other: PluginSet) -> bool {
         self.0 & other.0 != 0
     }
 
-    /// Its members, in the order of [`PLUGINS`].
+    /// Iterates in the order of [`PLUGINS`].
     pub fn iter(self) -> impl Iterator<Item = PluginId> {
         PLUGINS.iter().map(|entry| entry.id).filter(move |id| self.0 >> *id as u32 & 1 == 1)
     }
@@ -220,7 +219,7 @@ mod tests {
     ];
 
     #[test]
-    fn the_list_has_upstreams_names_order_and_weights() {
+    fn plugin_names_order_and_weights_match_upstream() {
         let actual: Vec<_> = PLUGINS.iter().map(|entry| (entry.name, Some(entry.weight))).collect();
         let expected: Vec<_> =
             UPSTREAM.iter().copied().filter(|(_, weight)| weight.is_some()).collect();

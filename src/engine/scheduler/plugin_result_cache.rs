@@ -16,7 +16,7 @@ use super::plugin_list::{PLUGINS, PluginId};
 use super::resource_amounts::PodRequests;
 
 /// The number of cached shapes, with LRU eviction.
-const SHAPES_MAX: usize = 4;
+const MAX_SHAPES: usize = 4;
 
 /// A node generation (0 if empty) and the score computed at it.
 type CachedScore = (u32, i32);
@@ -37,7 +37,7 @@ struct PodShape {
     last_used: u64,
     /// The generation at which each node was last feasible.
     feasible_at: Vec<u32>,
-    /// By plugin.
+    /// Indexed by plugin.
     scores: Vec<Vec<CachedScore>>,
 }
 
@@ -57,7 +57,7 @@ impl PluginResultCache {
                 feasible_at: Vec::new(),
                 scores: vec![Vec::new(); PLUGINS.len()],
             };
-            if self.shapes.len() < SHAPES_MAX {
+            if self.shapes.len() < MAX_SHAPES {
                 self.shapes.push(shape);
                 return self.shapes.len() - 1;
             }
@@ -85,8 +85,7 @@ impl PluginResultCache {
         }
     }
 
-    /// The scores that a plugin has given.
-    pub(super) fn scores_of(&mut self, plugin: PluginId) -> Scores<'_> {
+    pub(super) fn plugin_scores(&mut self, plugin: PluginId) -> Scores<'_> {
         let shape = &mut self.shapes[self.current];
         let cached = &mut shape.scores[plugin as usize];
         cached.resize(shape.feasible_at.len(), (0, 0));
@@ -137,14 +136,14 @@ mod tests {
         assert!(!cache.is_known_feasible(node, 1));
         cache.mark_feasible(node, 1);
         let fit = PluginId::NodeResourcesFit;
-        assert_eq!(cache.scores_of(fit).get(node, 1, || 70), 70);
+        assert_eq!(cache.plugin_scores(fit).get(node, 1, || 70), 70);
         cache.select_shape(&pod(200), 5);
         assert!(!cache.is_known_feasible(node, 1));
-        assert_eq!(cache.scores_of(fit).get(node, 1, || 60), 60);
+        assert_eq!(cache.plugin_scores(fit).get(node, 1, || 60), 60);
         cache.select_shape(&pod(100), 5);
         assert!(cache.is_known_feasible(node, 1) && !cache.is_known_feasible(node, 2));
-        assert_eq!(cache.scores_of(fit).get(node, 1, || 0), 70);
-        assert_eq!(cache.scores_of(fit).get(node, 2, || 50), 50);
+        assert_eq!(cache.plugin_scores(fit).get(node, 1, || 0), 70);
+        assert_eq!(cache.plugin_scores(fit).get(node, 2, || 50), 50);
     }
 
     #[test]

@@ -22,14 +22,13 @@ pub(super) struct PodAwaitingVolumes {
 }
 
 impl PodAwaitingVolumes {
-    /// The claims that the pod names.
     pub(super) fn claims(&self) -> impl Iterator<Item = ObjectKey> {
         let namespace = &self.pod.pod.metadata.namespace;
         claim_names(&self.pod.pod).map(|name| ObjectKey::new(namespace.clone(), name))
     }
 }
 
-/// The pods that wait for volumes, by identity.
+/// The pods that wait for volumes, by UID.
 ///
 /// There may be thousands, so only pods affected by a change are rechecked.
 #[derive(Clone, Debug, Default)]

@@ -35,18 +35,18 @@ struct DeviceReservation {
     error: Option<Str>,
 }
 
-/// Whether the objects of some kinds are watched.
+/// The state of a watch that starts on demand.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct LazyWatch {
-    pub(super) is_wanted: bool,
-    has_begun: bool,
+    pub(super) is_requested: bool,
+    is_started: bool,
 }
 
-/// The pods whose claims are being written, and whether devices and capacities are watched at all.
+/// The pods whose claims are being written, and the state of the device and capacity watches.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReservingPods {
     pods: OrderedMap<Uid, DeviceReservation>,
-    /// Pods for whose extended resources a claim is being made, with their nodes.
+    /// Pods whose extended resource claim is being created, with their nodes.
     awaiting: OrderedMap<Uid, (Arc<PodInfo>, Str)>,
     pub(super) devices: LazyWatch,
     pub(super) capacities: LazyWatch,
@@ -65,7 +65,7 @@ impl Scheduler {
         for (watch, kinds, first) in
             [(devices, &KINDS[..], DEVICES), (capacities, &CAPACITY_KINDS[..], CAPACITIES)]
         {
-            if watch.is_wanted && !std::mem::replace(&mut watch.has_begun, true) {
+            if watch.is_requested && !std::mem::replace(&mut watch.is_started, true) {
                 for (kind, number) in kinds.iter().zip(first..) {
                     self.client.follow(cx, InformerId(number), *kind);
                 }
@@ -75,8 +75,8 @@ impl Scheduler {
 
     /// Whether all requested watches have their initial lists.
     pub(super) fn lazy_watches_synced(&self) -> bool {
-        (!self.reserving.devices.is_wanted || self.snapshot.devices.objects.has_listed(&KINDS))
-            && (!self.reserving.capacities.is_wanted
+        (!self.reserving.devices.is_requested || self.snapshot.devices.objects.has_listed(&KINDS))
+            && (!self.reserving.capacities.is_requested
                 || self.snapshot.claims.capacities.has_listed(&CAPACITY_KINDS))
     }
 
@@ -139,7 +139,7 @@ impl Scheduler {
 
     /// Starts the binding cycle: devices, then volumes, then the binding.
     pub(super) fn reserve(&mut self, cx: &mut Cx<'_>, pod: Arc<PodInfo>, node: Str) {
-        if !self.reserving.devices.is_wanted {
+        if !self.reserving.devices.is_requested {
             return self.bind_volumes(cx, pod, node);
         }
         // A claim may have been deleted, or its device taken, since the decision.

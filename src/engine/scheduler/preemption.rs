@@ -169,7 +169,7 @@ pub(super) fn fits(
         && profile.filter(&states, pod, snapshot.node(node)).is_ok()
 }
 
-/// The more important pod comes first: by priority, then by age.
+/// Orders pods by descending priority, then oldest first.
 ///
 /// Source: pkg/scheduler/util/utils.go, `MoreImportantPod`.
 pub fn by_importance(first: &Pod, other: &Pod) -> Ordering {
@@ -242,12 +242,12 @@ mod tests {
         };
         let (waits, runs) = (pod(1, None), pod(2, Some(9)));
         assert_eq!(by_importance(&waits.pod, &runs.pod), Ordering::Greater);
-        let on = |node: u32, victim: &Arc<PodInfo>| Candidate {
+        let candidate = |node: u32, victim: &Arc<PodInfo>| Candidate {
             node: NodeId(node),
             victims: vec![Arc::clone(victim)],
             violations: 0,
         };
-        let chosen = best(vec![on(0, &runs), on(1, &waits)]).expect("a candidate");
+        let chosen = best(vec![candidate(0, &runs), candidate(1, &waits)]).expect("a candidate");
         assert_eq!(chosen.node.index(), 1);
     }
 }

@@ -23,7 +23,7 @@ use super::preemption::{
 };
 use super::scheduling_cycle::ScheduleResult;
 
-/// Reason of the condition of a victim.
+/// The reason of a victim's DisruptionTarget condition.
 const PREEMPTION: Str = arcstr::literal!("PreemptionByScheduler");
 
 #[derive(Clone, Debug)]

@@ -28,7 +28,7 @@ const PER_PROFILE_SUFFIXES: [&str; 3] = [".weight", ".scoringStrategy", ".hardPo
 #[derive(Clone, Debug, PartialEq)]
 struct ProfileSpec {
     name: Str,
-    /// Settings with their values, as they were written.
+    /// The unparsed setting names and values.
     settings: Vec<(String, String)>,
 }
 

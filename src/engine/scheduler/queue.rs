@@ -1,8 +1,8 @@
 //! The scheduling queue of pending pods.
 //!
-//! - *active*: ready to be tried, by priority and time of waiting;
-//! - *backing off*: tried before, and to be tried again when their back-off is over, or at once
-//!   when nothing is active (those that failed by an error wait in any case);
+//! - *active*: ready for scheduling, ordered by priority and waiting time;
+//! - *backoff*: retried when the backoff expires, or as soon as the active queue is empty (except after an
+//!   error);
 //! - *unschedulable*: rejected by plugins and waiting for a relevant event, for at most five minutes;
 //! - *in flight*: being scheduled. Events are recorded meanwhile, since they may be what the pod needs.
 //!
@@ -24,9 +24,9 @@ pub use crate::aliases::scheduler_queue::*;
 
 mod preemption_gate;
 
-/// First back-off. Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go.
+/// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go.
 pub const POD_INITIAL_BACKOFF: Span = Span::secs(1);
-/// Longest back-off. Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go.
+/// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go.
 pub const POD_MAX_BACKOFF: Span = Span::secs(10);
 /// The maximum time in the unschedulable pool.
 /// Source: kubernetes/kubernetes:pkg/scheduler/backend/queue `DefaultPodMaxInUnschedulablePodsDuration`.
@@ -46,7 +46,7 @@ pub struct QueueConfig {
     pub max_backoff: Span,
     /// `podMaxInUnschedulablePodsDuration`.
     pub max_in_unschedulable: Span,
-    /// Whether back-offs are cut short when nothing is active (feature gate
+    /// Whether to pop from the backoff queue when the active queue is empty (feature gate
     /// `SchedulerPopFromBackoffQ`, on by default since 1.33).
     pub pop_from_backoff: bool,
 }
@@ -62,7 +62,7 @@ impl Default for QueueConfig {
     }
 }
 
-/// How long a pod waits after its `attempts`-th failure: doubling from `initial`, at most `max`.
+/// The exponential backoff after `attempts` failures, starting at `initial` and capped at `max`.
 pub fn backoff_duration(initial: Span, max: Span, attempts: u32) -> Span {
     let Some(doublings) = attempts.checked_sub(1) else { return Span::default() };
     let bound = max.as_nanos().checked_shr(doublings).unwrap_or(0);
@@ -112,18 +112,13 @@ pub struct SchedulingQueue {
 /// The number of pods in each sub-queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct QueueSizes {
-    /// Ready to be tried.
     pub active: usize,
-    /// Backing off.
     pub backoff: usize,
-    /// Waiting for an event.
     pub unschedulable: usize,
-    /// Being tried.
     pub in_flight: usize,
 }
 
 impl SchedulingQueue {
-    /// An empty queue.
     pub fn new(config: QueueConfig) -> Self {
         SchedulingQueue {
             config,
@@ -149,7 +144,7 @@ impl SchedulingQueue {
         }
     }
 
-    /// Whether the pod is anywhere in here.
+    /// Whether the pod is in any sub-queue.
     pub fn contains(&self, uid: Uid) -> bool {
         self.pods.contains(&uid)
     }
@@ -315,7 +310,7 @@ impl SchedulingQueue {
         ends.chain(forced).min().map(|at| at.max(soonest))
     }
 
-    /// Puts a pod that is worth another try into the back-off queue or the active one.
+    /// Moves a pod to the backoff or active queue.
     fn requeue(&mut self, uid: Uid, now: SimTime) {
         let until = self.backoff_end(uid);
         let expired = until <= floor_to_second(now);
@@ -343,8 +338,8 @@ impl SchedulingQueue {
             SubQueue::ErrorBackoff(end) => {
                 self.error_backoff.insert((end, key));
             }
-            SubQueue::Unschedulable(by) => {
-                self.unschedulable.entry(by).or_default().insert((entry.since, uid));
+            SubQueue::Unschedulable(plugins) => {
+                self.unschedulable.entry(plugins).or_default().insert((entry.since, uid));
             }
             SubQueue::InFlight(event) => {
                 self.in_flight.insert((event, uid));
@@ -366,12 +361,12 @@ impl SchedulingQueue {
             SubQueue::ErrorBackoff(end) => {
                 self.error_backoff.remove(&(end, key));
             }
-            SubQueue::Unschedulable(by) => {
-                // `since` may have moved on for a pod that is given back; it is in flight then.
-                if let Some(pods) = self.unschedulable.get_mut(&by) {
+            SubQueue::Unschedulable(plugins) => {
+                // `since` may have changed for a requeued pod, but only while it is in flight.
+                if let Some(pods) = self.unschedulable.get_mut(&plugins) {
                     pods.remove(&(entry.since, uid));
                     if pods.is_empty() {
-                        self.unschedulable.remove(&by);
+                        self.unschedulable.remove(&plugins);
                     }
                 }
             }

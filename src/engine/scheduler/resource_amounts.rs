@@ -1,7 +1,7 @@
 //! Pod requests and node resources as integers.
 //!
-//! CPU is counted in thousandths, memory and ephemeral storage in bytes, everything else in units.
-//! Requests are added up once per pod, never inside a loop over nodes.
+//! CPU is in millicores, memory and ephemeral storage in bytes, and other resources in whole units. Requests
+//! are summed once per pod, never in a loop over nodes.
 
 use crate::api::pod::{Container, RestartPolicy};
 use crate::api::{PodSpec, Quantity, ResourceList, Str, well_known_constants};
@@ -28,7 +28,7 @@ pub struct Resources {
 }
 
 impl Resources {
-    /// The amounts in a list; names that the scheduler does not count are left out.
+    /// Converts a resource list, ignoring resources that the scheduler does not track.
     pub fn of(list: &ResourceList) -> Self {
         let mut amounts = Resources::default();
         for (name, quantity) in list {
@@ -58,7 +58,7 @@ impl Resources {
         &mut self.scalar[index].1
     }
 
-    /// The amount of a scalar resource; none when it is not there.
+    /// The amount of a scalar resource, if present.
     pub fn scalar(&self, name: &str) -> Option<i64> {
         self.scalar.iter().find(|(other, _)| other == name).map(|(_, amount)| *amount)
     }
@@ -73,7 +73,6 @@ impl Resources {
         }
     }
 
-    /// Adds `other`.
     pub fn add(&mut self, other: &Resources) {
         self.milli_cpu += other.milli_cpu;
         self.memory += other.memory;
@@ -109,19 +108,18 @@ impl Resources {
 pub struct PodRequests {
     /// The actual requests, used for filtering.
     pub requested: Resources,
-    /// CPU for scores, where a container without a request counts as 100 m \[millicores\].
+    /// The CPU request for scoring, in millicores. A container without a request counts as 100m.
     pub non_zero_milli_cpu: i64,
-    /// Memory for scores, where a container without a request counts as 200 MiB \[bytes\].
+    /// The memory request for scoring, in bytes. A container without a request counts as 200 MiB.
     pub non_zero_memory: i64,
 }
 
 impl PodRequests {
     /// The requests of a pod.
     ///
-    /// Containers run together, so they add up; init containers run one after the other, so only
-    /// the greatest counts, each together with the sidecars started before it; sidecars
-    /// (`restartPolicy: Always`) stay and add up; the overhead comes on top.
-    /// Of a pod whose resources are changing, `spec` is what counts ([`Pod::counted_spec`]).
+    /// Regular containers and sidecars (`restartPolicy: Always`) are summed. Init containers run
+    /// sequentially, so only the largest counts, including the sidecars started before it. The overhead is
+    /// added. During a resize, pass [`Pod::counted_spec`] as `spec`.
     ///
     /// [`Pod::counted_spec`]: crate::api::Pod::counted_spec
     /// Source: k8s.io/component-helpers/resource `PodRequests`.
@@ -188,7 +186,7 @@ fn total_requests(spec: &PodSpec, read: impl Fn(&ResourceList) -> Resources) -> 
     running
 }
 
-/// Whether the scheduler counts a resource of this name in units.
+/// Whether the name is a scalar resource.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/util/utils.go `IsScalarResourceName`.
 pub fn is_scalar(name: &str) -> bool {
@@ -231,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_request_counts_in_scores_and_an_explicit_zero_does_not() {
+    fn scoring_defaults_missing_requests_but_not_explicit_zeros() {
         let unset = PodSpec { containers: [Container::default()].into(), ..PodSpec::default() };
         let requests = PodRequests::of(&unset);
         assert_eq!(requests.non_zero_milli_cpu, DEFAULT_MILLI_CPU_REQUEST);

@@ -27,7 +27,7 @@ pub const MIN_FEASIBLE_NODES_TO_FIND: usize = 100;
 pub const MIN_FEASIBLE_NODES_PERCENTAGE_TO_FIND: usize = 5;
 
 /// Above this many tied nodes, a single random draw replaces reservoir sampling, with the same distribution.
-const SAMPLED_MAX: usize = 100;
+const MAX_SAMPLED_TIES: usize = 100;
 
 pub const NO_NODES: &str = "no nodes available to schedule pods";
 
@@ -35,7 +35,7 @@ pub const NO_NODES: &str = "no nodes available to schedule pods";
 pub enum ScheduleResult {
     /// The selected node.
     Node(NodeId),
-    /// There is no node at all.
+    /// The cluster has no nodes.
     NoNodes,
     /// No node fits.
     Unschedulable {
@@ -52,7 +52,7 @@ pub struct CycleWork {
     pub filtered: usize,
     /// Nodes that were scored.
     pub scored: usize,
-    /// Nodes that were walked over to count for topology spreading.
+    /// Nodes that were scanned for topology spreading.
     pub counted: usize,
 }
 
@@ -71,8 +71,8 @@ pub struct Algorithm {
 
 /// The number of feasible nodes after which the search stops.
 ///
-/// The whole cluster below 100 nodes; else a share that shrinks with the size, from 50 % down to
-/// 5 %, but never fewer than 100 nodes.
+/// All nodes if there are fewer than 100. Otherwise a percentage that falls from 50 % to 5 % as the cluster
+/// grows, but at least 100 nodes.
 pub fn nodes_to_find(percentage: u32, nodes: usize) -> usize {
     if nodes < MIN_FEASIBLE_NODES_TO_FIND {
         return nodes;
@@ -117,7 +117,7 @@ impl Algorithm {
         self.cache.select_shape(pod, snapshot.places());
         self.find_feasible_nodes(profile, pod, snapshot, (&states, only));
         match self.feasible.as_slice() {
-            [] => self.diagnose(nodes, narrowed.map(|(_, by)| by), snapshot.hides_taints),
+            [] => self.diagnose(nodes, narrowed.map(|(_, plugins)| plugins), snapshot.hides_taints),
             [only] => ScheduleResult::Node(*only),
             _ => {
                 let into = (&mut self.table, &mut self.cache);
@@ -153,7 +153,7 @@ impl Algorithm {
 
     /// Filters nodes, resuming where the last search ended, until enough are feasible.
     ///
-    /// Simplified: upstream filters sixteen nodes at a time and may look at a few more.
+    /// Simplified: upstream filters 16 nodes in parallel and may evaluate a few extra.
     fn find_feasible_nodes(
         &mut self,
         profile: &Profile,
@@ -187,13 +187,13 @@ impl Algorithm {
         self.next_start = (self.next_start + self.work.filtered) % all.len();
     }
 
-    /// The best node; among equals, each has the same chance (reservoir sampling).
+    /// Picks the highest-scoring node, breaking ties uniformly by reservoir sampling.
     fn select_host<'c>(&self, rng: impl FnOnce() -> &'c mut Stream) -> NodeId {
         let totals = &self.table.totals;
         let highest = totals.iter().copied().max().unwrap_or(0);
         let mut ties = totals.iter().enumerate().filter(|(_, total)| **total == highest);
         let count = ties.clone().count();
-        if count > SAMPLED_MAX {
+        if count > MAX_SAMPLED_TIES {
             let drawn = ties.nth(rng().index(count));
             return self.feasible[drawn.map_or(0, |(index, _)| index)];
         }
@@ -231,8 +231,8 @@ impl Algorithm {
             error.count(if is_hidden { &unnamed } else { reason }, count);
         }
         let absent = nodes - self.rejected.len();
-        if let Some(by) = narrowed_by.filter(|_| absent > 0) {
-            error.count(&prefilter_exclusion_reason(by), absent);
+        if let Some(plugins) = narrowed_by.filter(|_| absent > 0) {
+            error.count(&prefilter_exclusion_reason(plugins), absent);
         }
         let resolvable = self.rejected.iter().filter(|(_, rejection)| rejection.resolvable).count();
         error.post_filter = post_filter_message(nodes, resolvable);

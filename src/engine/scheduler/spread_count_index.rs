@@ -4,7 +4,7 @@
 //! Instead, pods with the same namespace and labels form a *class*, and each selector is a *group* that
 //! tracks the classes it selects. Adding or removing a pod updates one counter per group and topology key.
 //!
-//! Terminating pods are not in here: they do not count for spreading.
+//! Terminating pods are excluded, since they do not count for spreading.
 
 use crate::api::{LabelSelector, Labels, Str};
 use crate::client::{LabelIndex, SelectorIndex, requirements};
@@ -23,7 +23,7 @@ pub struct GroupId(u32);
 
 /// The maximum number of groups, each of which has a counter per node. The least recently used is evicted and
 /// recounted on demand.
-const GROUPS_MAX: usize = 2048;
+const MAX_GROUPS: usize = 2048;
 
 #[derive(Clone, Debug)]
 struct PodClass {
@@ -52,7 +52,7 @@ pub struct SpreadIndex {
     group_ids: FixedMap<(Str, LabelSelector), GroupId>,
     class_labels: LabelIndex<ClassId>,
     group_selectors: SelectorIndex<GroupId>,
-    /// Every group, by a time that is no later than its last use.
+    /// All groups, keyed by a lower bound on their last use.
     by_age: OrderedMap<u64, GroupId>,
     clock: u64,
 }
@@ -70,7 +70,7 @@ impl SpreadIndex {
         id
     }
 
-    /// A pod of this class has left `node`.
+    /// Removes one pod of this class from `node`.
     pub(super) fn remove(&mut self, id: ClassId, node: &NodeInfo) {
         let class = &mut self.classes[id.0 as usize];
         class.pods -= 1;
@@ -97,7 +97,7 @@ impl SpreadIndex {
         }
     }
 
-    /// The group of a selector; counted now if it is new.
+    /// Returns the selector's group, creating and counting it if needed.
     pub(super) fn group(
         &mut self,
         namespace: &Str,
@@ -123,7 +123,7 @@ impl SpreadIndex {
         id
     }
 
-    /// Pods of the group on a node.
+    /// The number of the group's pods on a node.
     #[inline]
     pub fn on_node(&self, group: GroupId, node: NodeId) -> u32 {
         self.by_node(group).get(node.index()).copied().unwrap_or(0)
@@ -135,7 +135,7 @@ impl SpreadIndex {
         &self.groups[group.0 as usize].by_node
     }
 
-    /// Pods of the group in each value of a topology key, over all present nodes.
+    /// The group's pod count for each value of a topology key, across existing nodes.
     pub(super) fn by_value(&mut self, group: GroupId, key: KeyId, nodes: &[NodeInfo]) -> &[u32] {
         let group = &mut self.groups[group.0 as usize];
         let index = match group.by_value.iter().position(|(existing, _)| *existing == key) {
@@ -195,7 +195,7 @@ impl SpreadIndex {
 
     /// Returns a new ID, or evicts the least recently used group.
     fn allocate_group_id(&mut self) -> GroupId {
-        if self.groups.len() < GROUPS_MAX {
+        if self.groups.len() < MAX_GROUPS {
             return GroupId(u32::try_from(self.groups.len()).expect("groups are few"));
         }
         let id = loop {

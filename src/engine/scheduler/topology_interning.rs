@@ -1,8 +1,7 @@
 //! Interns topology keys and their values as small integers.
 //!
-//! A topology key is a node label that some constraint spreads over: zone, hostname, rack. The
-//! first constraint that names a key registers it; from then on every node carries its value of
-//! that key as a number, and counting per zone is adding into an array.
+//! A topology key is a node label, such as zone or hostname, that a constraint spreads over. It is registered
+//! on first use. Each node then stores its value as an integer, so per-zone counts can be kept in an array.
 
 use crate::api::{Labels, Str};
 use crate::kernel::FixedMap;
@@ -17,7 +16,6 @@ pub use crate::aliases::scheduler_topology_interning::*;
 pub struct KeyId(u32);
 
 impl KeyId {
-    /// As an index into tables by key.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
@@ -31,19 +29,17 @@ impl ValueId {
     /// The node does not have that label.
     pub const MISSING: ValueId = ValueId(0);
 
-    /// As an index into tables by value.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-/// One key with its values.
 #[derive(Clone, Debug)]
 struct TopologyKey {
     name: Str,
     ids: FixedMap<Str, ValueId>,
     names: Vec<Str>,
-    /// How many present nodes have each value; at [`ValueId::MISSING`]: have none.
+    /// The node count for each value. [`ValueId::MISSING`] counts the nodes without the label.
     nodes: Vec<u32>,
     /// Each node's value, duplicated here for cache locality.
     by_node: Vec<ValueId>,
@@ -62,7 +58,7 @@ impl TopologyIndex {
         u32::try_from(index).ok().map(KeyId)
     }
 
-    /// Registers a key that is not known yet; the nodes must be given their values afterwards.
+    /// Registers a new key. The caller must then set each node's value.
     pub(super) fn register(&mut self, name: &Str) -> KeyId {
         let id = KeyId(u32::try_from(self.keys.len()).expect("there are few topology keys"));
         let names = vec![Str::new()];
@@ -81,14 +77,13 @@ impl TopologyIndex {
         self.keys.len()
     }
 
-    /// Whether no key is registered.
     pub fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }
 
-    /// The values of a node with these labels, by key.
-    pub(super) fn values_of(&mut self, labels: &Labels) -> Vec<ValueId> {
-        self.keys.iter_mut().map(|key| key.value_of(labels)).collect()
+    /// Interns a node's label value for each registered key.
+    pub(super) fn intern_values(&mut self, labels: &Labels) -> Vec<ValueId> {
+        self.keys.iter_mut().map(|key| key.intern_value(labels)).collect()
     }
 
     /// Increments or decrements the node count of each value.
@@ -100,7 +95,7 @@ impl TopologyIndex {
     }
 
     /// Counts a node for a newly registered key.
-    pub(super) fn count_node_in(&mut self, key: KeyId, value: ValueId) {
+    pub(super) fn count_node_for_key(&mut self, key: KeyId, value: ValueId) {
         self.keys[key.index()].nodes[value.index()] += 1;
     }
 
@@ -125,12 +120,12 @@ impl TopologyIndex {
         &self.keys[key.index()].by_node
     }
 
-    /// How many present nodes have each value of `key`.
+    /// The node count for each value of `key`.
     pub fn nodes_by_value(&self, key: KeyId) -> &[u32] {
         &self.keys[key.index()].nodes
     }
 
-    /// Whether every present node has a value of `key`.
+    /// Whether every existing node has the label `key`.
     pub fn is_everywhere(&self, key: KeyId) -> bool {
         self.keys[key.index()].nodes[ValueId::MISSING.index()] == 0
     }
@@ -142,7 +137,7 @@ impl TopologyIndex {
 }
 
 impl TopologyKey {
-    fn value_of(&mut self, labels: &Labels) -> ValueId {
+    fn intern_value(&mut self, labels: &Labels) -> ValueId {
         let Some(text) = labels.get(&self.name) else { return ValueId::MISSING };
         if let Some(value) = self.ids.get(text) {
             return *value;

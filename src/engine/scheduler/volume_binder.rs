@@ -43,7 +43,7 @@ pub fn claim_names(pod: &Pod) -> impl Iterator<Item = Str> {
 /// The reason why a pod's claims cannot be satisfied on any node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PodClaimError {
-    /// There is no such claim.
+    /// The claim does not exist.
     Missing(Str),
     /// The ephemeral claim has not been created yet.
     Awaited(Str),
@@ -51,7 +51,7 @@ pub enum PodClaimError {
     Foreign(Str),
     /// The claim is being deleted.
     Leaving(Str),
-    /// The claim had a volume, and it is gone.
+    /// The claim's bound volume no longer exists.
     Lost(Str, Str),
     /// A claim with immediate binding is still unbound.
     Unbound,
@@ -72,7 +72,7 @@ pub struct VolumeRequirements {
 #[derive(Clone, Debug)]
 pub struct DelayedClaim {
     pub claim: Arc<PersistentVolumeClaim>,
-    /// The volumes that it could have, the smallest first.
+    /// The candidate volumes, smallest first.
     volumes: Vec<Arc<PersistentVolume>>,
     by_node: VolumesByNode,
     /// Provisions a volume if none matches.
@@ -229,7 +229,6 @@ impl StorageCache {
         &self.drivers
     }
 
-    /// The claim called `name`.
     pub fn get(&self, namespace: &Str, name: &Str) -> Option<&Arc<PersistentVolumeClaim>> {
         self.claims.get(&ObjectKey { namespace: namespace.clone(), name: name.clone() })
     }
@@ -239,7 +238,7 @@ impl StorageCache {
         self.classes.get(class).map(|class| class.driver())
     }
 
-    /// The volumes that a pod has.
+    /// The volumes bound to a pod's claims.
     pub fn volumes_of<'c>(
         &'c self,
         pod: &'c Pod,
@@ -294,7 +293,7 @@ impl StorageCache {
         if unbound { Err(PodClaimError::Unbound) } else { Ok(needs) }
     }
 
-    /// The pod's other claims take fewer than `max` volumes away from this one.
+    /// `max` exceeds the number of candidate volumes that the pod's other claims can take.
     fn delayed_claim(
         &self,
         claim: &Arc<PersistentVolumeClaim>,

@@ -1,4 +1,4 @@
-//! Finds, in a list of volumes, those that a node may reach, without testing every node affinity.
+//! Indexes volumes by node label, to find those that a node may reach without testing every node affinity.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use crate::kernel::OrderedMap;
 /// Indexes into a list of volumes, ascending within each group.
 #[derive(Clone, Debug, Default)]
 pub(super) struct VolumesByNode {
-    /// By the key and the value of a node label that the volume requires.
+    /// Keyed by the name and value of a node label that the volume requires.
     by_label: OrderedMap<Str, OrderedMap<Str, Vec<usize>>>,
     others: Vec<usize>,
 }

@@ -8,7 +8,7 @@ use crate::api::{Node, Str};
 
 use super::node_info::NodeId;
 
-/// Region and zone, which together tell zones apart.
+/// A region and a zone name.
 type ZoneKey = (Str, Str);
 
 /// Nodes grouped by zone, in insertion order.

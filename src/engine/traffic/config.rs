@@ -7,9 +7,9 @@ use crate::wire::setting_definition::Setting;
 /// The configuration of all clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// How long a client waits for an answer. Default: 2 s.
+    /// The request timeout. Default: 2 s.
     pub request_timeout: Span,
-    /// How often an outside balancer asks each node whether it takes connections. Default: 5 s.
+    /// The interval of an external load balancer's node health checks. Default: 5 s.
     pub health_check_interval: Span,
     /// The number of missed checks after which a node is unhealthy. Default: 2.
     pub health_check_threshold: u32,

@@ -33,7 +33,7 @@ pub use crate::aliases::traffic::*;
 /// The random stream for request arrivals.
 const ARRIVALS: Purpose = Purpose::named("arrivals");
 
-/// One request, in thousandths of a request per second times nanoseconds.
+/// One request in the units of rate × time (millirequests per second × nanoseconds).
 const ONE_REQUEST: u64 = 1_000_000_000_000;
 /// The maximum interval between rate updates.
 const RATE_REFRESH: Span = Span::secs(1);
@@ -72,8 +72,7 @@ pub enum ClientOrigin {
 pub struct TrafficGenerator {
     config: Arc<Config>,
     client: TrafficClient,
-    /// When the present curve began.
-    began: SimTime,
+    curve_start: SimTime,
     /// The remaining gap until the next request, in the units of `ONE_REQUEST`.
     remaining: u64,
     updated_at: SimTime,
@@ -95,18 +94,18 @@ struct PendingRequest {
     machine: Slot,
     pod: Option<ObjectKey>,
     /// The route chosen by an ingress controller.
-    led: Option<Box<MatchedRoute>>,
+    route: Option<Box<MatchedRoute>>,
     /// The network policy that dropped its packets.
-    barred: Option<Box<PolicyDenial>>,
+    denial: Option<Box<PolicyDenial>>,
     /// The machine of the DNS pod whose answer is pending.
     name_server: Option<Slot>,
-    /// How many Services have answered.
+    /// The number of Services in the chain that have responded.
     passed: usize,
     finished: bool,
 }
 
 impl TrafficGenerator {
-    /// A client that begins to call at the start of the run.
+    /// Creates a client that sends requests from the start of the run.
     pub fn new(config: Arc<Config>, client: TrafficClient) -> Self {
         let balancer = match &client.origin {
             ClientOrigin::Machine(_) => None,
@@ -115,7 +114,7 @@ impl TrafficGenerator {
         TrafficGenerator {
             config,
             client,
-            began: SimTime::ZERO,
+            curve_start: SimTime::ZERO,
             remaining: 0,
             updated_at: SimTime::ZERO,
             rate: 0,
@@ -130,13 +129,12 @@ impl TrafficGenerator {
 
     /// Starts sending requests.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
-        self.began = cx.now();
+        self.curve_start = cx.now();
         self.remaining = self.draw_gap(cx);
         self.schedule_arrival(cx);
         self.check_health(cx);
     }
 
-    /// Handles one message.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: TrafficIn) {
         match msg {
             TrafficIn::Routed { request, pod } => {
@@ -149,20 +147,20 @@ impl TrafficGenerator {
                     self.finish_request(cx, request, None);
                 }
             }
-            TrafficIn::Refused { request, why: reason, led } => {
-                if let Some(pending) = self.request(request).filter(|_| led.is_some()) {
-                    pending.led = led;
+            TrafficIn::Refused { request, why: reason, led: route } => {
+                if let Some(pending) = self.request(request).filter(|_| route.is_some()) {
+                    pending.route = route;
                 }
                 self.finish_request(cx, request, Some(reason));
             }
             TrafficIn::Led { request, way: route } => {
                 if let Some(pending) = self.request(request) {
-                    pending.led = Some(route);
+                    pending.route = Some(route);
                 }
             }
             TrafficIn::Barred { request, by } => {
                 if let Some(pending) = self.request(request) {
-                    pending.barred = Some(by);
+                    pending.denial = Some(by);
                 }
             }
             TrafficIn::Resolving { request, server } => {
@@ -183,7 +181,7 @@ impl TrafficGenerator {
             TrafficIn::SetRate(curve) => {
                 self.client.curve = *curve;
                 self.advance(cx.now());
-                self.began = cx.now();
+                self.curve_start = cx.now();
                 self.schedule_arrival(cx);
             }
             TrafficIn::Timer(TrafficTimer::Arrival(ticket)) => self.on_arrival_timer(cx, ticket),
@@ -244,7 +242,7 @@ impl TrafficGenerator {
     fn schedule_arrival(&mut self, cx: &mut Cx<'_>) {
         let now = cx.now();
         self.updated_at = now;
-        self.rate = self.client.curve.at(now.since(self.began));
+        self.rate = self.client.curve.at(now.since(self.curve_start));
         let wait = match self.rate {
             0 => RATE_REFRESH,
             rate => Span::nanos(self.remaining.div_ceil(rate)).min(RATE_REFRESH),
@@ -275,8 +273,8 @@ impl TrafficGenerator {
             sent,
             machine,
             pod: None,
-            led: None,
-            barred: None,
+            route: None,
+            denial: None,
             name_server: None,
             passed: 0,
             finished: false,
@@ -302,7 +300,7 @@ impl TrafficGenerator {
 
     /// Forwards a request to the next Service in the chain. Returns false at the end.
     ///
-    /// Simplified: each Service has done its own work before it asks the next.
+    /// Simplified: each Service finishes its own work before it calls the next.
     fn forward_to_next_service(&mut self, cx: &mut Cx<'_>, from: Slot, number: u64) -> bool {
         let (through, url) = (self.client.through.clone(), self.client.url.clone());
         let entry = self.client.service.clone();
@@ -360,14 +358,14 @@ impl TrafficGenerator {
             return;
         };
         request.finished = true;
-        let took = now.since(request.sent);
+        let latency = now.since(request.sent);
         let entry = Some(request.machine).filter(|machine| *machine != Slot::OUTSIDE);
         let (pod, passed) = (request.pod.take(), request.passed);
-        let (led, barred) = (request.led.take(), request.barred.take());
+        let (route, denial) = (request.route.take(), request.denial.take());
         let name_server = request.name_server.filter(|_| lost == Some(RequestLost::TimedOut));
         let lost = if name_server.is_some() { Some(RequestLost::NoDns) } else { lost };
         match lost {
-            None => self.stats.record_success(took),
+            None => self.stats.record_success(latency),
             Some(reason) => self.stats.record_loss(reason),
         }
         let through = &self.client.through;
@@ -378,15 +376,18 @@ impl TrafficGenerator {
             Note::Request(Box::new(RequestNote {
                 client: self.client.name.clone(),
                 number,
-                service: led.as_ref().map_or(&self.client.service, |led| &led.service).clone(),
-                led,
+                service: route
+                    .as_ref()
+                    .map_or(&self.client.service, |route| &route.service)
+                    .clone(),
+                led: route,
                 beyond: beyond.cloned(),
                 pod,
                 asked: entry,
                 name_server,
-                took,
+                took: latency,
                 lost,
-                barred,
+                barred: denial,
                 keeps: lost.is_none() && !through.is_empty(),
             }))
         });

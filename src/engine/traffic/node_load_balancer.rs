@@ -20,7 +20,7 @@ const BALANCE: Purpose = Purpose::named("balance");
 
 /// The maximum number of backends. Larger clusters are sampled evenly.
 /// Simplified: clouds have such limits too, from 25 machines (GKE) to some hundreds.
-const MACHINES_MAX: usize = 100;
+const MAX_BACKENDS: usize = 100;
 
 #[derive(Clone, Debug)]
 pub(super) struct NodeLoadBalancer {
@@ -36,9 +36,9 @@ pub(super) struct NodeLoadBalancer {
 struct NodeBackend {
     machine: Slot,
     healthy: bool,
-    /// It answered the last check.
+    /// Whether the node responded to the last check.
     answered: bool,
-    /// Checks in a row without an answer.
+    /// The number of consecutive missed checks.
     missed: u32,
     /// The machine is being removed and gets no new connections. Cleared once it stops responding.
     draining: bool,
@@ -46,7 +46,7 @@ struct NodeBackend {
 
 impl NodeLoadBalancer {
     pub(super) fn new(machines: &[Slot]) -> Self {
-        let count = machines.len().min(MACHINES_MAX);
+        let count = machines.len().min(MAX_BACKENDS);
         let evenly = (0..count).map(|index| machines[index * machines.len() / count]);
         let fresh = |machine| NodeBackend {
             machine,
@@ -110,8 +110,8 @@ impl NodeLoadBalancer {
         }
     }
 
-    /// A machine for a new connection; none when there is none at all. When no machine is healthy,
-    /// all are tried, since the checks may be wrong.
+    /// Picks a machine for a new connection, if there is any. Fails open if none is healthy, since the checks
+    /// may be wrong.
     pub(super) fn choose(&self, cx: &mut Cx<'_>, entry: EntryPoint) -> Option<Slot> {
         let unchecked = match entry {
             EntryPoint::Inside | EntryPoint::Any => false,

@@ -6,20 +6,18 @@ use crate::wire::observer_notes::RequestLost;
 /// Buckets of the histogram: eight per power of two of microseconds, up to half an hour.
 const BUCKETS: usize = 256;
 /// Buckets per power of two.
-const PARTS: u32 = 8;
+const SUB_BUCKETS: u32 = 8;
 
-/// Counts of one client since the beginning.
+/// The cumulative request statistics of one client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stats {
-    /// Requests sent.
     pub sent: u64,
     /// Requests served in time.
     pub served: u64,
     /// Requests to a Service with no endpoints.
     pub no_endpoint: u64,
-    /// Requests that were turned down.
+    /// Requests that were refused.
     pub refused: u64,
-    /// Requests without an answer in time.
     pub timed_out: u64,
     /// Requests with no route, such as an unexposed Service or an unknown name.
     pub no_way: u64,
@@ -35,9 +33,9 @@ impl Default for Stats {
 }
 
 impl Stats {
-    pub(super) fn record_success(&mut self, took: Span) {
+    pub(super) fn record_success(&mut self, latency: Span) {
         self.served += 1;
-        self.latencies[bucket(took)] += 1;
+        self.latencies[bucket(latency)] += 1;
     }
 
     pub(super) fn record_loss(&mut self, reason: RequestLost) {
@@ -55,7 +53,7 @@ impl Stats {
         }
     }
 
-    /// Requests lost, whatever the reason.
+    /// The total number of lost requests.
     pub const fn lost(&self) -> u64 {
         self.no_endpoint + self.refused + self.timed_out + self.no_way
     }
@@ -73,26 +71,25 @@ impl Stats {
     }
 }
 
-/// The bucket of a duration.
 fn bucket(span: Span) -> usize {
     let micros = span.as_nanos() / 1_000;
-    if micros < u64::from(PARTS) {
+    if micros < u64::from(SUB_BUCKETS) {
         return usize::try_from(micros).unwrap_or(0);
     }
     // The leading bit selects the row, and the next three bits the column.
     let row = micros.ilog2() - 3;
-    let part = (micros >> row) - u64::from(PARTS);
-    let index = u64::from((row + 1) * PARTS) + part;
+    let part = (micros >> row) - u64::from(SUB_BUCKETS);
+    let index = u64::from((row + 1) * SUB_BUCKETS) + part;
     usize::try_from(index).unwrap_or(BUCKETS).min(BUCKETS - 1)
 }
 
 /// The longest duration in a bucket.
 fn upper_bound(bucket: usize) -> Span {
-    let (row, part) = (bucket / PARTS as usize, (bucket % PARTS as usize) as u64);
+    let (row, part) = (bucket / SUB_BUCKETS as usize, (bucket % SUB_BUCKETS as usize) as u64);
     if row == 0 {
         return Span::micros(part + 1);
     }
-    Span::micros((u64::from(PARTS) + part + 1) << (row - 1))
+    Span::micros((u64::from(SUB_BUCKETS) + part + 1) << (row - 1))
 }
 
 #[cfg(test)]
@@ -100,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_quantile_is_at_most_an_eighth_too_high() {
+    fn quantile_is_overestimated_by_at_most_an_eighth() {
         let mut stats = Stats::default();
         for millis in 1..=1000 {
             stats.record_success(Span::millis(millis));

@@ -47,7 +47,7 @@ enum CommandStage {
     Replace,
     /// Listing the ReplicaSets for a rollback.
     History { deployment: Object, edit: WorkloadEdit },
-    /// A node is drained.
+    /// Draining a node.
     Draining(DrainCommand),
 }
 

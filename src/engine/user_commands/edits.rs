@@ -78,7 +78,7 @@ impl WorkloadEdit {
     }
 }
 
-/// The Job `NAME-manual` of a CronJob.
+/// Creates the Job `NAME-manual` from a CronJob.
 ///
 /// Errors: the object has no valid Job template.
 pub(super) fn job_from_cron_job(cron_job: &Object) -> Result<Object, Str> {

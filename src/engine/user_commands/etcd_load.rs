@@ -23,7 +23,7 @@ const CHOICES: Purpose = Purpose::named("etcd.load");
 /// connections and uses lower IDs.
 const LOAD_SHIFT: u32 = 40;
 
-/// All loads of a run, in the order of their start.
+/// All etcd load generators of a run, in start order.
 #[derive(Clone, Debug, Default)]
 pub(super) struct EtcdLoads {
     loads: Vec<RunningLoad>,
@@ -59,7 +59,7 @@ struct LoadClient {
 /// How a client picks a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Routing {
-    /// Any member, for every request.
+    /// A random member for each request.
     Random,
     /// The same member until a request fails.
     FailOver,
@@ -79,7 +79,7 @@ struct PendingLoadRequest {
 #[derive(Clone, Copy, Debug)]
 enum ResponseAction {
     Nothing,
-    /// Remembers the revision of the key with this number.
+    /// Records the revision of the key at this index.
     Key(usize),
     Grant(LeaseId),
     Lock(LeaseId),

@@ -1,10 +1,10 @@
 //! `etcdctl`, run by the same user: sends requests to an etcd member, bypassing the API server.
 //!
-//! A command with several endpoints connects to all of them, and sends its request once: to the first
-//! that answers. `move-leader` takes the one that leads.
+//! A command connects to all its endpoints and sends its request once, to the first that responds.
+//! `move-leader` sends it to the leader.
 //!
-//! Simplified: `txn` has the time limit of other commands, and `move-leader` skips a dead endpoint
-//! where the real one gives up.
+//! Simplified: `txn` has the same timeout as other commands, and `move-leader` skips an unreachable endpoint
+//! instead of failing.
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command; client/v3/retry_interceptor.go.
 
 mod keep_alive;
@@ -27,7 +27,7 @@ use watch::WatchCommands;
 /// Source: etcd-io/etcd:etcdctl/ctlv3/ctl.go, `defaultCommandTimeOut`.
 const COMMAND_TIMEOUT: Span = Span::secs(5);
 
-/// Commands that wait for etcd, by their number.
+/// The running `etcdctl` commands, by ID.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Etcdctl {
     waiting: OrderedMap<u64, PendingCommand>,

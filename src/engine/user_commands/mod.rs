@@ -4,16 +4,16 @@
 //! Each command is a state machine (`CommandStateMachine`) in which a response determines the next request. A
 //! failed command prints an error and is not retried.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `mod` | the actor: jobs, answers, retries, what is noted |
-//! | `command_state_machines` | each command's program |
-//! | `apply` `drain` | that of `kubectl apply`, and of `kubectl drain` |
-//! | `edits` | `set image`, `rollout`, `create job`, `taint` and `label`, by the rules of the built-in kubectl |
-//! | `three_way_merge` | what an apply makes of three versions of an object |
-//! | `etcdctl` | questions to etcd itself |
-//! | `etcd_load` | clients that put a load on etcd |
-//! | `list_flood` | a careless program on the same machine |
+//! | `mod` | the actor: running commands, responses, retries and output |
+//! | `command_state_machines` | the state machine of each command |
+//! | `apply` `drain` | `kubectl apply` and `kubectl drain` |
+//! | `edits` | `set image`, `rollout`, `create job`, `taint` and `label`, using the built-in kubectl's logic |
+//! | `three_way_merge` | the three-way merge of `kubectl apply` |
+//! | `etcdctl` | direct requests to etcd |
+//! | `etcd_load` | the etcd load generator |
+//! | `list_flood` | a client that floods the API server with list requests |
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire, client
@@ -45,7 +45,7 @@ use command_state_machines::{CommandAction, CommandStateMachine};
 use etcdctl::Etcdctl;
 use list_flood::RunningFlood;
 
-/// kubectl's limit of calls per second.
+/// kubectl's request rate limit.
 /// Source: kubernetes/kubectl:pkg/cmd/cmd.go (QPS 50, burst 300 since 1.24).
 const QPS: u32 = 50;
 
@@ -104,7 +104,7 @@ impl Kubectl {
         self.loads.handle_reply(cx, from, reply)
     }
 
-    /// How many commands are not finished yet.
+    /// The number of running commands.
     pub fn busy(&self) -> usize {
         self.jobs.len() + self.etcdctl.len()
     }
@@ -114,7 +114,6 @@ impl Kubectl {
         (self.client.user(), self.client.login().map(AsRef::as_ref))
     }
 
-    /// Handles one message.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: KubectlIn) {
         match msg {
             KubectlIn::Api(reply) => self.client.handle(cx, from, reply),

@@ -15,16 +15,16 @@ pub use crate::aliases::wire_admission_webhook_messages::*;
 
 /// The default webhook latency.
 ///
-/// Simplified: a program in the same cluster that looks at one object.
+/// Simplified: assumes an in-cluster webhook that inspects a single object.
 pub const LATENCY: Span = Span::millis(5);
 
 /// A webhook's configured response. By default it allows requests unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WebhookResponseSpec {
-    /// How long it takes. Default: [`LATENCY`].
+    /// The response latency. Default: [`LATENCY`].
     pub latency: Option<Span>,
-    /// Which requests it denies or changes: an expression in CEL over `object`, `oldObject` and
-    /// `request`. Default: all that it is asked about.
+    /// A CEL expression over `object`, `oldObject` and `request` that selects the requests to deny or mutate.
+    /// Default: all requests.
     pub when: Option<Str>,
     /// The denial message. Default: allow.
     pub deny: Option<Str>,
@@ -39,14 +39,14 @@ pub struct Review {
     pub server: Slot,
     /// The source address that network policies see.
     pub from: Str,
-    /// The server's number for the write.
+    /// The API server's ID for the write.
     pub call: u64,
     /// When the server called the webhooks for this write.
     pub since: SimTime,
     /// The index of this webhook among them.
     pub place: usize,
     pub target: TargetEndpoint,
-    /// How long the program needs.
+    /// The webhook's processing time.
     pub latency: Span,
     pub state: ReviewState,
 }
@@ -72,10 +72,10 @@ pub enum ReviewState {
     Sent,
     /// Being processed by this container.
     Taken(ContainerId),
-    /// The program has answered.
+    /// The webhook has responded.
     Answered,
     /// The connection was refused.
     Refused,
-    /// The program has ended before it answered.
+    /// The webhook exited before it responded.
     Broken,
 }

@@ -1,10 +1,9 @@
 //! The API server's protocol: requests, responses and watch streams.
 //!
-//! A client holds one connection to one API server, which the balancer chose: `Connect` →
-//! `Connected`, then `Open` → `Opened`. Calls are numbered by the client. A watch is a numbered
-//! stream of changes on the same connection; every message of it carries a running number, so
-//! that a client notices a gap (a broken connection) and starts again from the last version it
-//! has seen.
+//! A client has one connection to an API server chosen by the balancer: `Connect` → `Connected`, then `Open`
+//! → `Opened`. The client assigns IDs to its calls and watches, which share that connection. Watch events
+//! carry sequence numbers, so the client can detect a gap (a broken connection) and resume from its last
+//! resource version.
 //!
 //! Connections exist only in the server's memory, so a restarted server answers messages on old ones with
 //! `Refused` (a TCP reset). A client answers messages on an abandoned connection with `Close`.
@@ -25,10 +24,10 @@ pub use super::status_errors::{Status, StatusReason};
 #[doc(hidden)]
 pub use crate::aliases::wire_api::*;
 
-/// A call's number, chosen by the client; unique per client.
+/// A client-assigned request ID, unique per client.
 pub type CallId = u64;
 
-/// A watch's number, chosen by the client; unique per client.
+/// A client-assigned watch ID, unique per client.
 pub type WatchId = u32;
 
 /// One call to the API server.
@@ -53,13 +52,13 @@ pub type Spelling = (&'static str, &'static str);
 pub enum ApiCall {
     /// Read one object.
     Get { kind: Kind, key: ObjectKey },
-    /// Read many objects at one version.
+    /// List objects at a single resource version.
     List { kind: Kind, scope: Scope },
     /// Create an object. `generateName` gets a random five-character suffix.
     Create { object: Object },
-    /// Replace an object. A `resourceVersion` other than 0 must be the stored one, or 409.
+    /// Replace an object. Returns 409 if a nonzero `resourceVersion` differs from the stored one.
     Update { object: Object, part: ObjectPart },
-    /// Change a part of an object, whatever its version.
+    /// Patch an object, regardless of its resource version.
     Patch { kind: Kind, key: ObjectKey, patch: Box<Patch> },
     /// Delete an object, gracefully if its kind supports that.
     Delete { kind: Kind, key: ObjectKey, options: DeleteOptions },
@@ -79,22 +78,22 @@ pub enum ApiCall {
 /// The main resource or subresource that a write targets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ObjectPart {
-    /// Everything but the status.
+    /// The main resource, excluding the status.
     Main,
-    /// The `status` subresource: nothing but the status.
+    /// The `status` subresource.
     Status,
-    /// The `scale` subresource: nothing but the number of replicas.
+    /// The `scale` subresource, which changes only the replica count.
     Scale,
     /// The `finalize` subresource of a namespace.
     Finalize,
-    /// The `resize` subresource of a pod: nothing but the resources of its containers.
+    /// A pod's `resize` subresource, which changes only container resources.
     Resize,
 }
 
 /// Selects the objects of a list or watch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scope {
-    /// Only this namespace.
+    /// Restricts the scope to one namespace.
     pub namespace: Option<Str>,
     /// A label selector.
     pub labels: Option<LabelSelector>,
@@ -107,25 +106,25 @@ pub struct Scope {
 pub enum FieldSelector {
     /// `metadata.name=…`
     Name(Str),
-    /// `spec.nodeName=…` (pods): what a kubelet watches.
+    /// `spec.nodeName=…`, used by a kubelet to watch its pods.
     NodeName(Str),
 }
 
-/// A change of a part of an object.
+/// A partial update of an object.
 ///
 /// Simplified: simulated components send typed patches; users send JSON merge patches.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Patch {
     /// A JSON merge patch (RFC 7386).
     Merge(serde_json::Value),
-    /// The status of this object: conditions are merged by type, the rest is replaced. A uid
-    /// other than 0 must be the stored one, or 409.
+    /// Sets the status: conditions are merged by type and other fields are replaced. Returns 409 if a nonzero
+    /// UID differs from the stored one.
     Status(Object),
-    /// These pod or node conditions, merged by type.
+    /// Pod or node conditions, merged by type.
     Conditions(Vec<Condition>),
     /// The scheduler's status update for an unschedulable pod.
     Unscheduled {
-        /// Its conditions, merged by type.
+        /// The pod's conditions, merged by type.
         conditions: Vec<Condition>,
         /// The new nominated node, if it changes. Empty clears it.
         nominated: Option<Str>,
@@ -143,7 +142,7 @@ pub enum Patch {
     /// Owner references, for adoption (`true`) and release (`false`) of one owner.
     Owner {
         owner: crate::api::OwnerReference,
-        /// Whether it is added or removed.
+        /// True to add the owner reference, false to remove it.
         adopt: bool,
         /// A UID precondition; a mismatch returns 409.
         uid: Uid,
@@ -158,22 +157,22 @@ pub enum Patch {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct DeleteOptions {
-    /// Grace \[s\]; unset means the object's own default, 0 means at once.
+    /// `None` uses the object's default, and 0 deletes immediately.
     pub grace_period_seconds: Option<i64>,
     /// A UID precondition; a mismatch returns 409.
     pub uid: Option<Uid>,
     pub propagation: Propagation,
 }
 
-/// What happens to the dependents of a deleted object.
+/// The deletion propagation policy for dependents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Propagation {
-    /// The garbage collector deletes them afterwards.
+    /// Dependents are garbage-collected after the owner is deleted.
     #[default]
     Background,
-    /// The garbage collector deletes them first.
+    /// Dependents are garbage-collected before the owner is deleted.
     Foreground,
-    /// They stay and lose their owner.
+    /// Dependents are kept, and their owner reference is removed.
     Orphan,
 }
 
@@ -186,7 +185,7 @@ pub struct WatchStart {
     pub login: Option<Arc<Login>>,
     pub kind: Kind,
     pub scope: Scope,
-    /// Only changes after this version.
+    /// The resource version after which the watch starts.
     pub from: u64,
     /// An optional rate limit on events. Applies only to watches of all objects of a kind.
     pub pace: Option<WatchPace>,
@@ -205,7 +204,7 @@ pub struct WatchPace {
 }
 
 impl ApiCall {
-    /// The verb in lower case, as audit logs and RBAC rules spell it.
+    /// The lowercase verb used in audit logs and RBAC rules.
     pub const fn verb(&self) -> &'static str {
         match self {
             ApiCall::Get { .. } => "get",
@@ -233,7 +232,7 @@ impl ApiCall {
         }
     }
 
-    /// Namespace and name of the object it is about; empty for a list.
+    /// The namespace and name of the target object; empty for a list.
     pub fn key(&self) -> ObjectKey {
         match self {
             ApiCall::Get { key, .. } | ApiCall::Patch { key, .. } | ApiCall::Delete { key, .. } => {
@@ -268,7 +267,6 @@ impl ApiCall {
         }
     }
 
-    /// Whether it changes anything.
     pub const fn is_mutating(&self) -> bool {
         !matches!(self, ApiCall::Get { .. } | ApiCall::List { .. })
     }
@@ -277,19 +275,19 @@ impl ApiCall {
 /// A timer of the API client inside a component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientTimer {
-    /// The token bucket has a token again, so a waiting call may go.
+    /// The rate limiter allows the next queued call.
     Send(TimerToken),
     /// Check the connection and time out pending calls.
     Health(TimerToken),
-    /// Connect (again), or give up an attempt.
+    /// Reconnect, or time out a connection attempt.
     Connect(TimerToken),
-    /// Start a list or a watch again after a failure; by the number of the informer.
+    /// Retry the failed list or watch of the informer with this ID.
     Relist(u16, TimerToken),
     /// Resync an informer.
     Resync(u16, TimerToken),
-    /// Try to get or to keep the leader's Lease.
+    /// Acquire or renew the leader election Lease.
     Leader(TimerToken),
-    /// Write a waiting Event.
+    /// Write a queued Event.
     Events(TimerToken),
     /// Retry a throttled call.
     Again(TimerToken),

@@ -10,9 +10,8 @@ use super::status_errors::Status;
 /// A message to an API client.
 #[derive(Clone, Debug)]
 pub enum ApiReply {
-    /// The answer to a call.
+    /// The response to a request.
     Response(Box<ApiResponse>),
-    /// A change on a watch.
     Watch(WatchEvent),
     /// The response to [`super::apiserver_messages::ApiServerIn::Open`]: the connection is established.
     Opened,
@@ -30,13 +29,12 @@ pub enum ApiReply {
 /// Simplified: this models TCP acknowledgements.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ConnectionCounters {
-    /// Messages of the client: `Request`, `Watch` and `StopWatch`.
+    /// The number of `Request`, `Watch` and `StopWatch` messages received from the client.
     pub received: u32,
-    /// Messages to the client: `Response` and `Watch`.
+    /// The number of `Response` and `Watch` messages sent to the client.
     pub sent: u32,
 }
 
-/// The answer to a call.
 #[derive(Clone, Debug)]
 pub struct ApiResponse {
     pub id: CallId,
@@ -45,7 +43,7 @@ pub struct ApiResponse {
     pub retry: Option<Box<Retry>>,
 }
 
-/// The header `Retry-After`.
+/// The `Retry-After` header.
 ///
 /// Includes the request, so that clients need not keep a copy.
 #[derive(Clone, Debug)]
@@ -55,7 +53,7 @@ pub struct Retry {
     pub request: Box<ApiRequest>,
 }
 
-/// A successful answer.
+/// A successful response.
 #[derive(Clone, Debug)]
 pub enum ApiOk {
     /// The current object, or the last state of a deleted one.
@@ -63,7 +61,7 @@ pub enum ApiOk {
     /// All objects in scope at one version, sorted by key.
     List {
         items: std::sync::Arc<[Object]>,
-        /// The version of the list; a watch goes on from here.
+        /// The list's resource version, from which a watch can start.
         version: u64,
     },
     /// The claims of a new service account token.
@@ -72,7 +70,6 @@ pub enum ApiOk {
     Done,
 }
 
-/// One message of a watch.
 #[derive(Clone, Debug)]
 pub struct WatchEvent {
     pub watch: WatchId,
@@ -91,11 +88,11 @@ pub enum WatchChange {
     Deleted(Object),
     /// A batch of changes, oldest first, shared by all rate-limited watchers.
     Several(std::sync::Arc<[WatchChange]>),
-    /// Nothing new up to this version.
+    /// Reports that there are no further changes up to this resource version.
     Bookmark(u64),
     /// The requested version is too old (410 Gone), so the client must relist.
     Expired,
-    /// The server ends the stream (time-out); watch again from the last version.
+    /// The watch timed out on the server. The client should resume from its last resource version.
     Closed,
 }
 
@@ -125,7 +122,7 @@ impl WatchChange {
 }
 
 impl ApiReply {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             ApiReply::Response(response) if response.result.is_ok() => "Response",

@@ -1,25 +1,25 @@
 //! Messages to the load balancer in front of the API servers.
 //!
-//! It balances connections, not requests (layer 4), as the usual load balancer before a highly
-//! available control plane does; a client keeps its API server until the connection breaks.
+//! It balances connections, not requests (layer 4), as is usual for a highly available control plane. A
+//! client stays with its API server until the connection breaks.
 
 use crate::kernel::{Digest, Slot};
 
-/// The inbox of the balancer.
+/// A message to the load balancer.
 #[derive(Clone, Debug)]
 pub enum BalancerIn {
-    /// A client wants a connection; the answer is `ApiReply::Connected`.
+    /// Requests a connection. The reply is `ApiReply::Connected`.
     Connect,
     /// The health check timer.
     CheckHealth,
-    /// An API server answers a health check.
+    /// An API server's response to a health check.
     Healthy,
     /// The connection to this server was refused.
     Refused(Slot),
 }
 
 impl BalancerIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             BalancerIn::Connect => "Connect",

@@ -9,7 +9,7 @@ use super::etcd::EtcdReply;
 #[doc(hidden)]
 pub use crate::aliases::wire_apiserver_messages::*;
 
-/// The inbox of an API server.
+/// A message to an API server.
 #[derive(Clone, Debug)]
 pub enum ApiServerIn {
     /// Opens a connection, replacing the client's previous one and its watches. The reply is
@@ -17,7 +17,7 @@ pub enum ApiServerIn {
     Open,
     /// Closes a client's connection and its watches.
     Close,
-    /// A client's call; the answer is `ApiReply::Response`.
+    /// A client request. The reply is `ApiReply::Response`.
     Request(Box<ApiRequest>),
     /// Starts a watch.
     Watch(Box<WatchStart>),
@@ -25,7 +25,7 @@ pub enum ApiServerIn {
     StopWatch(WatchId),
     /// A keepalive. The reply is `ApiReply::Pong`.
     Ping,
-    /// The balancer asks whether this server is healthy; the answer is `BalancerIn::Healthy`.
+    /// The load balancer's health check. The reply is `BalancerIn::Healthy`.
     Healthz,
     /// The client's process is down, so its calls and watches end.
     Refused(Slot),
@@ -33,7 +33,7 @@ pub enum ApiServerIn {
     Etcd(EtcdReply),
     /// An admission webhook call has finished.
     Reviewed(Box<Review>),
-    /// The service behind `authorization-mode: Webhook` answers.
+    /// The response of the authorization webhook (`authorization-mode: Webhook`).
     AccessReviewed {
         /// The review's ID.
         number: u64,
@@ -71,8 +71,8 @@ pub enum ApiServerTimer {
     EtcdDeadline,
     /// Send bookmarks, close old watches and request etcd progress.
     Housekeeping,
-    /// Ask etcd again after a failure: list a kind (by [`crate::api::Kind::index`]), or make the
-    /// objects that every cluster has.
+    /// Retry a failed etcd operation: listing a kind (by [`crate::api::Kind::index`]) or creating the
+    /// bootstrap objects.
     Retry(u8),
     /// Compact old etcd revisions.
     Compact,
@@ -83,7 +83,7 @@ pub enum ApiServerTimer {
 }
 
 impl ApiServerIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             ApiServerIn::Open => "Open",

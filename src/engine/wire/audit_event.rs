@@ -14,7 +14,7 @@ use super::api::{ApiCall, StatusReason};
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub enum AuditLevel {
-    /// Nothing.
+    /// The request is not logged.
     #[default]
     None,
     /// The user, action, time and response code.
@@ -38,7 +38,7 @@ pub enum AuditStage {
 
 #[derive(Clone, Debug)]
 pub struct AuditEvent {
-    /// The server, and the event in which the call arrived: equal for all entries of one call.
+    /// The audit ID, shared by all stages of a request: the server and the request's arrival event.
     pub id: (Slot, EventId),
     pub level: AuditLevel,
     pub stage: AuditStage,
@@ -55,7 +55,7 @@ pub struct AuditEvent {
     /// The name is empty for a collection.
     pub key: ObjectKey,
     pub received: SimTime,
-    /// The HTTP code of the answer; 0 while there is none.
+    /// The HTTP status code, or 0 before the response.
     pub code: u16,
     /// The reason and message of a failure.
     pub refused: Option<(StatusReason, Str)>,

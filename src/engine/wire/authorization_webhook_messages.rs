@@ -1,14 +1,14 @@
-//! Messages to the service behind `authorization-mode: Webhook`.
+//! Messages to the authorization webhook (`authorization-mode: Webhook`).
 //!
 //! Source: kubernetes/api:authorization/v1/types.go `SubjectAccessReviewSpec`.
 
 use crate::api::Str;
 use crate::kernel::{Digest, Slot, Span};
 
-/// The inbox of the service.
+/// A message to the authorization webhook.
 #[derive(Clone, Debug)]
 pub enum AuthorizerIn {
-    /// An API server asks; the answer is `ApiServerIn::AccessReviewed`.
+    /// An API server's review request. The reply is `ApiServerIn::AccessReviewed`.
     Review {
         /// The review's ID.
         number: u64,
@@ -27,9 +27,9 @@ pub struct AccessReview {
     pub groups: Vec<Str>,
     /// `get`, `create` …
     pub verb: Str,
-    /// The group of the API; empty for the core group.
+    /// The API group; empty for the core group.
     pub group: Str,
-    /// `pods`.
+    /// The plural resource name, such as `pods`.
     pub resource: Str,
     /// `status`, `scale` …; empty for the object itself.
     pub subresource: Str,
@@ -40,7 +40,7 @@ pub struct AccessReview {
 }
 
 impl AuthorizerIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             AuthorizerIn::Review { .. } => "SubjectAccessReview",

@@ -7,7 +7,7 @@ use crate::kernel::{Digest, TimerToken};
 use super::api::{ApiReply, ClientTimer};
 use super::cloud_provider_messages::NodeGroupInfo;
 
-/// The inbox of the cluster autoscaler.
+/// A message to the cluster autoscaler.
 #[derive(Clone, Debug)]
 pub enum AutoscalerIn {
     /// From the API server or the balancer.
@@ -23,7 +23,7 @@ pub enum AutoscalerIn {
 }
 
 impl AutoscalerIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             AutoscalerIn::Api(reply) => reply.label(),

@@ -10,7 +10,7 @@ use super::api::{ApiReply, ClientTimer};
 #[doc(hidden)]
 pub use crate::aliases::wire_cloud_provider_messages::*;
 
-/// The inbox of a cloud.
+/// A message to the cloud provider.
 #[derive(Clone, Debug)]
 pub enum CloudIn {
     /// From the API server or the balancer.
@@ -79,9 +79,9 @@ pub struct CloudInstanceInfo {
 pub struct MachineNote {
     pub what: MachineEventKind,
     pub group: Str,
-    /// The machine; empty when there was none to provision.
+    /// The machine name; empty if provisioning failed.
     pub machine: Str,
-    /// The pod for which it was ordered.
+    /// The pod that triggered the scale-up.
     pub pod: Option<ObjectKey>,
 }
 
@@ -93,12 +93,12 @@ pub enum MachineEventKind {
     Booted,
     /// The machine was deleted.
     Returned,
-    /// The cloud has no more machines of this sort.
+    /// The cloud provider is out of capacity for this machine type.
     Exhausted,
 }
 
 impl CloudIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             CloudIn::Api(reply) => reply.label(),

@@ -7,7 +7,7 @@ use crate::kernel::{Digest, TimerToken};
 use super::api::{ApiReply, ClientTimer};
 use super::metrics_server_messages::MetricsResponse;
 
-/// The inbox of a controller manager.
+/// A message to a controller manager.
 #[derive(Clone, Debug)]
 pub enum ControllersIn {
     /// From the API server or the balancer.
@@ -30,14 +30,14 @@ pub enum ControllersTimer {
         /// Identifies stale timers.
         ticket: TimerToken,
     },
-    /// A delayed key is due, or a token of a controller's rate limit.
+    /// A delayed key is due, or a controller's rate limiter has a token available.
     Wake(TimerToken),
     /// Restarts the process after it lost leadership.
     Restart(TimerToken),
 }
 
 impl ControllersIn {
-    /// The message's name, as traces and diagrams show it.
+    /// The message name shown in traces and diagrams.
     pub fn label(&self) -> &'static str {
         match self {
             ControllersIn::Api(reply) => reply.label(),

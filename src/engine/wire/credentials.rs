@@ -11,7 +11,7 @@ use crate::kernel::{SimTime, Span};
 #[doc(hidden)]
 pub use crate::aliases::wire_credentials::*;
 
-/// The authority that signs a cluster's own certificates, as kubeadm names it.
+/// The name of the cluster's certificate authority, as in kubeadm.
 pub const CLUSTER_CA: Str = arcstr::literal!("kubernetes");
 
 /// The authentication data sent with each request.
@@ -27,7 +27,7 @@ pub struct Login {
 pub enum Credential {
     /// A certificate issued by the cluster, as for its components.
     Own,
-    /// The token of a service account that the cluster itself hands to a controller, or to a pod.
+    /// A service account token that the cluster issues to a controller or pod.
     ///
     /// Simplified: always renewed in time, and not invalidated with its pod.
     Issued,
@@ -35,8 +35,7 @@ pub enum Credential {
     Certificate(Certificate),
     /// An opaque bearer token.
     Token(Str),
-    /// `Authorization: Bearer …` with a signed JSON Web Token: of a service account, or of OpenID
-    /// Connect.
+    /// A signed JWT bearer token, for a service account or from OpenID Connect.
     Signed(TokenClaims),
     /// `Authorization: Basic …`: a user name with a password.
     Password(Str),
@@ -74,16 +73,16 @@ pub struct TokenClaims {
     pub account: Option<(ObjectKey, Uid)>,
     /// The pod that the token is bound to.
     pub pod: Option<(Str, Uid)>,
-    /// Everything else: `email`, `groups`, ….
+    /// Other claims, such as `email` and `groups`.
     pub others: Vec<(Str, Vec<Str>)>,
 }
 
 /// An impersonated identity.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ActsAs {
-    /// `--as`
+    /// The value of `--as`.
     pub user: Str,
-    /// `--as-group`, as often as there are groups.
+    /// The values of `--as-group`.
     pub groups: Vec<Str>,
 }
 
@@ -139,7 +138,7 @@ impl Login {
 }
 
 impl fmt::Display for ActsAs {
-    /// ` --as=ayse --as-group=dev`
+    /// Formats as flags, such as ` --as=ayse --as-group=dev`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, " --as={}", self.user)?;
         self.groups.iter().try_for_each(|group| write!(f, " --as-group={group}"))

@@ -1,6 +1,6 @@
 //! The Container Runtime Interface (CRI): messages between a kubelet and its container runtime.
 //!
-//! Calls go with [`super::node_machine_messages::RuntimeIn::Cri`], answers with `KubeletIn::Runtime`.
+//! Calls are sent as [`super::node_machine_messages::RuntimeIn::Cri`], replies as `KubeletIn::Runtime`.
 //!
 //! Source: kubernetes/cri-api `RuntimeService` and `ImageService`.
 
@@ -20,7 +20,7 @@ use super::stats_summary::NodeStats;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SandboxId(pub u32);
 
-/// One run of one container on one node; starting it again gives a new one.
+/// Identifies a container on a node. Each restart gets a new ID.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ContainerId(pub u32);
 
@@ -43,7 +43,7 @@ pub enum CriCall {
     CreateContainer {
         sandbox: SandboxId,
         index: ContainerIndex,
-        /// How often it was started before.
+        /// The restart count.
         attempt: u32,
         /// The container with its environment resolved, if that differs from the spec.
         given: Option<Arc<Container>>,
@@ -107,9 +107,9 @@ pub enum HookKind {
 pub enum RunState {
     /// Created but not started.
     Created,
-    /// Its process runs.
-    Running { since: SimTime },
-    /// Its process has ended.
+    Running {
+        since: SimTime,
+    },
     Exited {
         /// The start time.
         since: SimTime,
@@ -126,7 +126,7 @@ pub enum RunState {
 pub struct ContainerInfo {
     pub id: ContainerId,
     pub index: ContainerIndex,
-    /// How often it was started before.
+    /// The restart count.
     pub attempt: u32,
     pub state: RunState,
 }
@@ -143,12 +143,11 @@ pub struct SandboxInfo {
     pub containers: Vec<ContainerInfo>,
 }
 
-/// An image that was fetched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PulledImage {
-    /// Bytes.
+    /// The size in bytes.
     pub size: u64,
-    /// How long the fetching itself took.
+    /// The pull duration.
     pub took: Span,
 }
 
@@ -217,9 +216,9 @@ pub enum RuntimeReply {
     Scarce,
     /// Node capacity and pod usage.
     NodeUse(Arc<NodeStats>),
-    /// The runtime's socket is closed: containerd is dead.
+    /// containerd is down.
     Unavailable,
-    /// The runtime answers again.
+    /// containerd is reachable again.
     Available,
     /// A probe will succeed until [`RuntimeReply::ProbesMayFail`], so it need not be simulated.
     #[doc(hidden)]

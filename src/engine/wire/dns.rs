@@ -36,7 +36,7 @@ pub enum DnsAnswer {
     Awaited,
 }
 
-/// An answer, and where it comes from.
+/// A DNS answer and its source.
 #[derive(Clone, Debug)]
 pub struct Lookup {
     pub answer: DnsAnswer,
@@ -67,7 +67,7 @@ pub fn name_of(service: &ObjectKey) -> String {
     format!("{}.{}.svc.cluster.local", service.name, service.namespace)
 }
 
-/// All records of a Service with these slices: those of its own name first.
+/// All records of a Service, starting with those for the Service name.
 pub fn records<'s>(
     service: &Service,
     slices: impl IntoIterator<Item = &'s Arc<EndpointSlice>>,

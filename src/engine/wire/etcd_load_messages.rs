@@ -24,22 +24,19 @@ pub struct Load {
     pub interval: Span,
     /// How long a client waits for an answer.
     pub timeout: Span,
-    /// How long the load lasts.
     pub duration: Span,
     /// The operations with their weights.
     pub mix: Vec<(Operation, u32)>,
 }
 
-/// A kind of operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Operation {
-    /// Writes a value that nobody has written before.
+    /// Writes a unique value.
     Put,
     /// Reads linearizably.
     Get,
     /// Reads the member's own state.
     SerializableGet,
-    /// Deletes a key.
     Delete,
     /// Writes or deletes a key if it is as the client last saw it, as the API server does.
     Txn,
@@ -63,7 +60,7 @@ pub enum LoadIn {
 }
 
 impl LoadIn {
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         let (tag, load, number) = match self {
             LoadIn::Start(load) => return digest.fold_content(load),
@@ -86,6 +83,6 @@ pub enum ClientNote {
     Watches(WatchCreate),
     /// A watch got a response over an unbroken connection.
     Heard(Arc<WatchResponse>),
-    /// The client gave the watch up.
+    /// The client canceled the watch.
     Unwatches(WatchId),
 }

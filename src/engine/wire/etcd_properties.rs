@@ -13,7 +13,7 @@ macro_rules! properties {
             /// Every property.
             pub const ALL: &[Property] = &[$(Property::$variant),+];
 
-            /// Its stable name.
+            /// The property's stable name.
             pub const fn name(self) -> &'static str {
                 match self { $(Property::$variant => $name,)+ }
             }
@@ -44,7 +44,7 @@ properties! {
     ReplicaEquality "replica-equality",
     /// Every command that changes a key takes exactly one revision.
     Revisions "revisions",
-    /// A write that a client was told of is never lost.
+    /// An acknowledged write is never lost.
     NoLostWrites "no-lost-writes",
     /// A lease lasts for its time to live after it was granted or renewed.
     LeaseExpiry "lease-expiry",

@@ -7,47 +7,46 @@ use crate::kernel::SimTime;
 
 use super::etcd::{KeyValue, Revision};
 
-/// A new cluster of etcd began with a snapshot.
+#[doc(hidden)]
+pub use crate::aliases::wire_etcd_restore_losses::*;
+
+/// An etcd cluster restored from a snapshot.
 #[derive(Clone, Debug)]
 pub struct Restored {
     /// When the snapshot was saved.
     pub saved: SimTime,
     /// The revision at which the new cluster begins.
     pub revision: Revision,
-    /// Everything that stands in it, in key order.
+    /// The snapshot's contents, in key order.
     pub pairs: Vec<Arc<KeyValue>>,
-    /// What has happened since.
-    pub forgotten: Forgotten,
+    /// The changes made after the snapshot.
+    pub forgotten: RevertedChanges,
 }
 
-/// Objects that are not as they were before the restore. Events and Leases, which come and go, are
-/// left out.
+/// The objects that a restore reverted, excluding Events and Leases.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Forgotten {
-    /// Those that were made since: gone.
-    pub made: Vec<Lost>,
-    /// Those that were deleted since: back.
-    pub deleted: Vec<Lost>,
-    /// Those that have changed since: as they were.
-    pub changed: Vec<Lost>,
+pub struct RevertedChanges {
+    /// Objects created after the snapshot, now lost.
+    pub made: Vec<RevertedObject>,
+    /// Objects deleted after the snapshot, now restored.
+    pub deleted: Vec<RevertedObject>,
+    /// Objects modified after the snapshot, now reverted.
+    pub changed: Vec<RevertedObject>,
 }
 
-/// One of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Lost {
-    /// Its kind.
+pub struct RevertedObject {
     pub kind: Kind,
-    /// Its name.
     pub key: ObjectKey,
-    /// Whether a person made it, as far as one can tell: no other object controls it.
+    /// Whether the object has no controller, so a user probably created it.
     pub is_own: bool,
 }
 
-impl Lost {
-    /// The object, unless it is one that comes and goes.
-    pub fn of(object: &Object) -> Option<Lost> {
+impl RevertedObject {
+    /// Returns `None` for Events and Leases.
+    pub fn of(object: &Object) -> Option<RevertedObject> {
         let (kind, key) = (object.kind(), object.key());
         let is_own = object.meta().controller().is_none();
-        (!matches!(kind, Kind::Event | Kind::Lease)).then_some(Lost { kind, key, is_own })
+        (!matches!(kind, Kind::Event | Kind::Lease)).then_some(RevertedObject { kind, key, is_own })
     }
 }

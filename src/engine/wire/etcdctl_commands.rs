@@ -13,8 +13,8 @@ use crate::kernel::Span;
 
 use arguments::{Arguments, Error, lease_id};
 
-/// What `$lease` stands for until the command runs: the lease that was granted last. `$lease1`, the
-/// first one, is one less, and so on.
+/// The placeholder for `$lease`, the most recently granted lease. `$lease1`, the first lease, is one less,
+/// and so on.
 pub(crate) const LAST_LEASE: LeaseId = -1;
 
 /// The parse error for `-w` and `--write-out`.
@@ -22,21 +22,19 @@ pub(crate) const LAST_LEASE: LeaseId = -1;
 pub const OUTPUT_FORMAT_ERROR: &str =
     "there is one output format here: leave -w and --write-out out";
 
-/// A command line, read.
+/// A parsed `etcdctl` command line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Etcdctl {
-    /// The words behind `etcdctl`.
+    /// The `etcdctl` arguments.
     pub text: String,
-    /// Who is asked.
     pub endpoints: Endpoints,
-    /// What is asked.
     pub request: EtcdctlRequest,
 }
 
-/// Which members a command asks.
+/// The members that a command is sent to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Endpoints {
-    /// The first that serves; for a change of the members or of the leader, the leader.
+    /// The first available member, or the leader for membership and leadership changes.
     First,
     /// These, numbered from 1: `--endpoints=etcd-1,etcd-3`.
     Members(Vec<u32>),
@@ -44,59 +42,59 @@ pub enum Endpoints {
     All,
 }
 
-/// What a command asks for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum EtcdctlRequest {
-    /// Something that the words alone say.
+    /// A request fully determined by the arguments.
     Plain(EtcdRequest),
-    /// `compact $rev`: up to the newest revision, which people put into a variable before.
+    /// `compact $rev`: compacts up to the latest revision.
     CompactAll,
-    /// `watch`, until it is cancelled, or interrupted after so long.
+    /// `watch`, until it is canceled or the duration elapses.
     Watch(WatchCreate, Option<Span>),
-    /// `lease keep-alive`, until the lease is gone, or interrupted after so long.
+    /// `lease keep-alive`, until the lease is gone or the duration elapses.
     KeepAlive(LeaseId, Option<Span>),
 }
 
 impl FromStr for Etcdctl {
     type Err = &'static str;
 
-    /// Reads the words behind `etcdctl`.
+    /// Parses the `etcdctl` arguments.
     ///
     /// # Errors
     /// What is wrong or missing, in a few words.
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let text = text.trim().trim_start_matches("etcdctl ").trim();
         let is_txn = |line: &str| line.split_whitespace().any(|word| word == "txn");
-        let split = txn::here_document(text)
+        let split = txn::split_heredoc(text)
             .or_else(|| ["<<<", "\n"].into_iter().find_map(|mark| text.split_once(mark)));
         let (line, input) = split.filter(|(line, _)| is_txn(line)).unwrap_or((text, ""));
-        let (words, mut flags) = Arguments::read(line)?;
+        let (words, mut flags) = Arguments::parse(line)?;
         let mut text = flags.with_equals_signs(line.trim());
-        let endpoints = endpoints(&mut flags)?;
+        let endpoints = parse_endpoints(&mut flags)?;
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let request = match words.as_slice() {
             ["compact" | "compaction", "$rev"] => EtcdctlRequest::CompactAll,
-            ["watch", keys @ ..] => EtcdctlRequest::Watch(flags.watch(keys)?, flags.lasting()?),
-            ["lease", "keep-alive", id] if !flags.has("--once") => {
-                EtcdctlRequest::KeepAlive(lease_id(id)?, flags.lasting()?)
+            ["watch", keys @ ..] => {
+                EtcdctlRequest::Watch(flags.watch(keys)?, flags.take_duration()?)
+            }
+            ["lease", "keep-alive", id] if !flags.take_flag("--once") => {
+                EtcdctlRequest::KeepAlive(lease_id(id)?, flags.take_duration()?)
             }
             ["txn"] => {
                 let lines = txn::lines(input);
                 text = format!("{text} <<< {}", lines.join("; "));
-                EtcdctlRequest::Plain(EtcdRequest::Txn(txn::read(&lines)?))
+                EtcdctlRequest::Plain(EtcdRequest::Txn(txn::parse(&lines)?))
             }
-            words => EtcdctlRequest::Plain(request(words, &mut flags)?),
+            words => EtcdctlRequest::Plain(parse_request(words, &mut flags)?),
         };
-        flags.end()?;
+        flags.finish()?;
         Ok(Etcdctl { text, endpoints, request })
     }
 }
 
-/// The commands that are one request.
-fn request(words: &[&str], flags: &mut Arguments) -> Result<EtcdRequest, Error> {
-    let member = |name: &str| number(name).map(u64::from);
+fn parse_request(words: &[&str], flags: &mut Arguments) -> Result<EtcdRequest, Error> {
+    let member = |name: &str| parse_member_number(name).map(u64::from);
     Ok(match words {
-        ["get" | "put" | "del", ..] => match flags.operation(words)? {
+        ["get" | "put" | "del", ..] => match flags.parse_operation(words)? {
             RequestOp::Range(range) => EtcdRequest::Range(range),
             RequestOp::Put(put) => EtcdRequest::Put(put),
             RequestOp::DeleteRange(delete) => EtcdRequest::DeleteRange(delete),
@@ -113,7 +111,7 @@ fn request(words: &[&str], flags: &mut Arguments) -> Result<EtcdRequest, Error> 
         ["lease", "revoke", id] => EtcdRequest::LeaseRevoke(lease_id(id)?),
         ["lease", "keep-alive", id] => EtcdRequest::LeaseKeepAlive(lease_id(id)?),
         ["lease", "timetolive", id] => {
-            let (id, keys) = (lease_id(id)?, flags.has("--keys"));
+            let (id, keys) = (lease_id(id)?, flags.take_flag("--keys"));
             EtcdRequest::LeaseTimeToLive(LeaseTimeToLiveRequest { id, keys })
         }
         ["lease", "list"] => EtcdRequest::LeaseLeases,
@@ -121,14 +119,14 @@ fn request(words: &[&str], flags: &mut Arguments) -> Result<EtcdRequest, Error> 
             return Err("lease grant TTL, revoke ID, timetolive ID, keep-alive ID, list");
         }
         ["defrag"] => EtcdRequest::Defragment,
-        ["alarm", "list"] => alarm(AlarmAction::Get),
-        ["alarm", "disarm"] => alarm(AlarmAction::Deactivate),
+        ["alarm", "list"] => alarm_request(AlarmAction::Get),
+        ["alarm", "disarm"] => alarm_request(AlarmAction::Deactivate),
         ["endpoint", "status"] => EtcdRequest::Status,
         ["move-leader", name] => EtcdRequest::MoveLeader(member(name)?),
         ["member", "list"] => EtcdRequest::MemberList,
         ["member", "add", name] => {
-            let _address = flags.value("--peer-urls");
-            let (id, learner) = (member(name)?, flags.has("--learner"));
+            let _address = flags.take_value("--peer-urls");
+            let (id, learner) = (member(name)?, flags.take_flag("--learner"));
             EtcdRequest::Member(MemberChange::Add { id, learner })
         }
         ["member", "remove", name] => EtcdRequest::Member(MemberChange::Remove(member(name)?)),
@@ -141,26 +139,26 @@ fn request(words: &[&str], flags: &mut Arguments) -> Result<EtcdRequest, Error> 
     })
 }
 
-/// With neither member nor kind of alarm, all are meant.
-fn alarm(action: AlarmAction) -> EtcdRequest {
+/// Matches all members and alarm types.
+fn alarm_request(action: AlarmAction) -> EtcdRequest {
     EtcdRequest::Alarm(AlarmRequest { action, member_id: 0, alarm: None })
 }
 
 /// `etcd-2`, `2` or `https://etcd-2:2379`.
-fn number(member: &str) -> Result<u32, &'static str> {
+fn parse_member_number(member: &str) -> Result<u32, &'static str> {
     let member = member.split_once("://").map_or(member, |(_, host)| host);
     let member = member.strip_suffix(":2379").unwrap_or(member);
     let number = member.strip_prefix("etcd-").unwrap_or(member).parse();
     number.ok().filter(|number| *number > 0).ok_or("members are called etcd-1, etcd-2, …")
 }
 
-fn endpoints(flags: &mut Arguments) -> Result<Endpoints, Error> {
-    let names = flags.value("--endpoints");
-    if flags.has("--cluster") {
+fn parse_endpoints(flags: &mut Arguments) -> Result<Endpoints, Error> {
+    let names = flags.take_value("--endpoints");
+    if flags.take_flag("--cluster") {
         return Ok(Endpoints::All);
     }
     let Some(names) = names else { return Ok(Endpoints::First) };
-    names.split(',').map(number).collect::<Result<_, _>>().map(Endpoints::Members)
+    names.split(',').map(parse_member_number).collect::<Result<_, _>>().map(Endpoints::Members)
 }
 
 #[cfg(test)]
@@ -168,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn command_lines_are_read_as_etcdctl_reads_them() {
+    fn parses_command_lines_like_etcdctl() {
         let read = |text: &str| text.parse::<Etcdctl>();
         let stale =
             read("get /registry/pods --prefix --consistency=s --endpoints=http://etcd-2:2379");
@@ -205,6 +203,6 @@ mod tests {
             let text = format!("txn {start}\nvalue(k) = 1\n\nput k 2\n\nget k{end}");
             assert_eq!(read(&text), Ok(line.clone()), "{text}");
         }
-        assert!(read("txn <<< value(k) = 1; put k 2").is_err_and(|why| why.contains("`; ;`")));
+        assert!(read("txn <<< value(k) = 1; put k 2").is_err_and(|error| error.contains("`; ;`")));
     }
 }

@@ -40,21 +40,18 @@ pub struct ExternalWrite {
 /// The API server's response to an [`ExternalWrite`].
 #[derive(Clone, Debug)]
 pub struct ExternalResult {
-    /// The object, or the error.
     pub result: Result<ApiOk, Status>,
     /// The warnings of admission.
     pub warnings: Vec<Str>,
 }
 
-/// Who an outside client is: the subject of a certificate, and other credentials if it shows any.
+/// An external client's certificate subject and optional other credentials.
 pub type Credentials<'a> = (&'a Str, Option<&'a super::credentials::Login>);
 
 /// An authenticated user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserInfo {
-    /// The user name.
     pub name: Str,
-    /// The groups.
     pub groups: Vec<Str>,
 }
 
@@ -65,7 +62,6 @@ pub struct UserInfo {
 pub struct RequestAttributes<'a> {
     /// `get`, `list`, `create` …
     pub verb: &'a str,
-    /// The API group.
     pub group: &'a str,
     /// The plural; empty for a non-resource URL.
     pub resource: &'a str,

@@ -13,85 +13,94 @@ use crate::kernel::OrderedMap;
 use super::ingress_routing_table::{MatchedRoute, Url};
 use crate::programs::reference::repository;
 
+#[doc(hidden)]
+pub use crate::aliases::wire_gateway_routing_table::*;
+
 /// The `spec.controllerName` of the classes on which Traefik acts.
 ///
-/// Simplified: the controllers that make pods and a Service of their own for each Gateway are not
-/// there: Envoy Gateway, Istio, NGINX Gateway Fabric.
+/// Simplified: controllers that create pods and a Service per Gateway (Envoy Gateway, Istio, NGINX Gateway
+/// Fabric) are not modeled.
 /// Source: traefik/traefik:pkg/provider/kubernetes/gateway/kubernetes.go `controllerName`.
 const TRAEFIK: &str = "traefik.io/gateway-controller";
 
-/// The port where Traefik listens when nobody says more.
+/// Traefik's default port.
 /// Source: traefik/traefik:cmd/traefik/traefik.go, pkg/config/static/static_config.go `SetEffectiveConfiguration`.
-const USUAL_PORT: i32 = 80;
+const DEFAULT_PORT: i32 = 80;
 
-/// A program that acts on Gateways.
+/// A Gateway controller's configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GatewayProgram {
     /// The `spec.controllerName` of its classes.
     pub controller: &'static str,
     /// The ports on which it listens: its entry points.
     ports: Vec<i32>,
-    /// Which address it writes into the status of its Gateways; none unless an option tells it.
+    /// The address to publish in Gateway status, if configured.
     pub address: Option<StatusAddress>,
 }
 
-/// The address that people find in the status of a Gateway.
+/// The address published in a Gateway's status.
 /// Source: traefik/traefik:pkg/provider/kubernetes/gateway/kubernetes.go `gatewayAddresses`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StatusAddress {
-    /// The one that an option states, and its type.
+    /// An explicitly configured address type and value.
     Stated(&'static str, String),
-    /// What a load balancer gave this Service.
+    /// The load balancer address of this Service.
     OfService(ObjectKey),
 }
 
 impl StatusAddress {
-    /// What the options of Traefik say, in lower case.
-    fn of(options: &[String]) -> Option<Self> {
-        let said = |name: &str| {
-            let mut all = options.iter().filter_map(|own| {
-                own.strip_prefix("--providers.kubernetesgateway.statusaddress.")?.split_once('=')
+    /// Parses Traefik's lowercased options.
+    fn from_options(options: &[String]) -> Option<Self> {
+        let option_value = |name: &str| {
+            let mut all = options.iter().filter_map(|arg| {
+                arg.strip_prefix("--providers.kubernetesgateway.statusaddress.")?.split_once('=')
             });
-            all.find(|(own, value)| *own == name && !value.is_empty()).map(|(_, value)| value)
+            all.find(|(flag, value)| *flag == name && !value.is_empty()).map(|(_, value)| value)
         };
         let stated = [("ip", "IPAddress"), ("hostname", "Hostname")];
-        let mut stated = stated.into_iter().filter_map(|(name, kind)| Some((kind, said(name)?)));
+        let mut stated =
+            stated.into_iter().filter_map(|(name, kind)| Some((kind, option_value(name)?)));
         if let Some((kind, value)) = stated.next() {
             return Some(StatusAddress::Stated(kind, value.to_owned()));
         }
-        let key = ObjectKey::new(said("service.namespace")?, said("service.name")?);
+        let key = ObjectKey::new(option_value("service.namespace")?, option_value("service.name")?);
         Some(StatusAddress::OfService(key))
     }
 }
 
 impl GatewayProgram {
-    /// The program of a pod, if it acts on Gateways: Traefik does when an option tells it to.
+    /// Returns `None` unless the pod runs Traefik with the Gateway provider enabled.
     ///
     /// Simplified: options in files are not read.
     pub fn of(spec: &PodSpec) -> Option<Self> {
-        let own = spec.containers.iter().find(|own| repository(&own.image) == "traefik")?;
-        let options: Vec<String> =
-            own.command.iter().chain(&own.args).map(|own| own.to_ascii_lowercase()).collect();
-        let is_on = |own: &String| {
-            let own = own.strip_prefix("--providers.kubernetesgateway");
-            own.is_some_and(|rest| rest.is_empty() || rest == "=true" || rest.starts_with('.'))
+        let container =
+            spec.containers.iter().find(|container| repository(&container.image) == "traefik")?;
+        let options: Vec<String> = container
+            .command
+            .iter()
+            .chain(&container.args)
+            .map(|arg| arg.to_ascii_lowercase())
+            .collect();
+        let is_on = |arg: &String| {
+            let arg = arg.strip_prefix("--providers.kubernetesgateway");
+            arg.is_some_and(|rest| rest.is_empty() || rest == "=true" || rest.starts_with('.'))
         };
-        let port = |own: &String| -> Option<i32> {
-            let (name, address) = own.strip_prefix("--entrypoints.")?.split_once('=')?;
+        let port = |arg: &String| -> Option<i32> {
+            let (name, address) = arg.strip_prefix("--entrypoints.")?.split_once('=')?;
             let port = address.rsplit_once(':')?.1.split('/').next()?;
             name.ends_with(".address").then(|| port.parse().ok())?
         };
         let mut ports: Vec<i32> = options.iter().filter_map(port).collect();
         if ports.is_empty() {
-            ports.push(USUAL_PORT);
+            ports.push(DEFAULT_PORT);
         }
-        let address = StatusAddress::of(&options);
+        let address = StatusAddress::from_options(&options);
         options.iter().any(is_on).then_some(GatewayProgram { controller: TRAEFIK, ports, address })
     }
 
-    /// Why it does not serve a listener: the reason of its condition `Accepted`; none when it does.
+    /// The reason for the `Accepted` condition if the listener is rejected.
     ///
-    /// Simplified: certificates are not looked at, and nobody serves `TLS`, `TCP` and `UDP`.
+    /// Simplified: certificates are not checked, and `TLS`, `TCP` and `UDP` are unsupported.
     /// Source: kubernetes-sigs/gateway-api:apis/v1/gateway_types.go `ListenerConditionAccepted`.
     pub fn refuses(&self, listener: &Listener) -> Option<&'static str> {
         if !matches!(listener.protocol.as_str(), "HTTP" | "HTTPS") {
@@ -101,7 +110,7 @@ impl GatewayProgram {
     }
 }
 
-/// What controllers know of the objects of the Gateway API.
+/// The controllers' cache of Gateway API objects.
 #[derive(Clone, Debug, Default)]
 pub struct GatewayTable {
     /// The controller of each class.
@@ -113,37 +122,39 @@ pub struct GatewayTable {
     namespaces: OrderedMap<Str, Labels>,
 }
 
-/// Where a request goes.
 #[derive(Clone, Debug)]
-pub enum Course<'t> {
+pub enum RouteDecision<'t> {
     /// To this backend of the route.
     To(MatchedRoute, &'t HttpBackendRef),
-    /// The answer is another address.
+    /// A redirect.
     Elsewhere,
-    /// Its rule has no backend, or none that counts.
+    /// The rule has no usable backend.
     Nowhere,
 }
 
 impl GatewayTable {
-    /// Whether there is nothing to act on.
     pub fn is_empty(&self) -> bool {
         self.classes.is_empty()
     }
 
-    /// An object is so from now on, or gone.
+    /// Inserts or updates an object; `None` removes it.
     pub fn set(&mut self, kind: Kind, key: &ObjectKey, object: Option<&Unstructured>) {
         if kind == GATEWAY_CLASS {
-            let name = object.and_then(|own| own.at("/spec/controllerName")?.as_str());
-            put(&mut self.classes, key.name.clone(), name.map(Str::from));
+            let name = object.and_then(|class| class.at("/spec/controllerName")?.as_str());
+            set_or_remove(&mut self.classes, key.name.clone(), name.map(Str::from));
         } else if kind == GATEWAY {
-            put(&mut self.gateways, key.clone(), object.and_then(GatewayRules::of).map(Arc::new));
+            set_or_remove(
+                &mut self.gateways,
+                key.clone(),
+                object.and_then(GatewayRules::of).map(Arc::new),
+            );
         } else if kind == HTTP_ROUTE {
-            self.routes.retain(|(_, own), _| own != key);
-            if let Some(own) = object.and_then(RouteRules::of) {
-                self.routes.insert((own.since, key.clone()), Arc::new(own));
+            self.routes.retain(|(_, route_key), _| route_key != key);
+            if let Some(route) = object.and_then(RouteRules::of) {
+                self.routes.insert((route.since, key.clone()), Arc::new(route));
             }
         } else if kind == REFERENCE_GRANT {
-            put(
+            set_or_remove(
                 &mut self.grants,
                 key.clone(),
                 object.and_then(ReferenceGrantSpec::of).map(Arc::new),
@@ -151,16 +162,16 @@ impl GatewayTable {
         }
     }
 
-    /// A namespace is so from now on, or gone.
+    /// Inserts or updates a namespace; `None` removes it.
     pub fn set_namespace(&mut self, name: &Str, namespace: Option<&Namespace>) {
-        let labels = namespace.map(|own| own.metadata.labels.clone());
-        put(&mut self.namespaces, name.clone(), labels);
+        let labels = namespace.map(|namespace| namespace.metadata.labels.clone());
+        set_or_remove(&mut self.namespaces, name.clone(), labels);
     }
 
     /// The classes of a controller.
     pub fn classes_of<'t>(&'t self, controller: &'t str) -> impl Iterator<Item = &'t Str> {
-        let own = self.classes.iter().filter(move |(_, name)| *name == controller);
-        own.map(|(class, _)| class)
+        let classes = self.classes.iter().filter(move |(_, name)| *name == controller);
+        classes.map(|(class, _)| class)
     }
 
     /// The Gateways of a controller.
@@ -168,8 +179,8 @@ impl GatewayTable {
         &'t self,
         controller: &'t str,
     ) -> impl Iterator<Item = &'t GatewayRules> {
-        let is_own = move |own: &&GatewayRules| self.controls(controller, own);
-        self.gateways.values().map(AsRef::as_ref).filter(is_own)
+        let is_controlled = move |gateway: &&GatewayRules| self.controls(controller, gateway);
+        self.gateways.values().map(AsRef::as_ref).filter(is_controlled)
     }
 
     /// All HTTPRoutes, the oldest first.
@@ -178,7 +189,7 @@ impl GatewayTable {
     }
 
     fn controls(&self, controller: &str, gateway: &GatewayRules) -> bool {
-        self.classes.get(&gateway.class).is_some_and(|own| own == controller)
+        self.classes.get(&gateway.class).is_some_and(|name| name == controller)
     }
 
     /// The Gateway that a route names, if it belongs to a controller.
@@ -193,8 +204,7 @@ impl GatewayTable {
 
     /// The hosts for which a program serves a route at one listener.
     ///
-    /// Errors: the listener does not take the route. One that the program refuses takes nothing, and
-    /// has nothing to say against the route.
+    /// Errors: the listener rejects the route, or `None` if the controller rejects the listener itself.
     pub fn attach(
         &self,
         program: &GatewayProgram,
@@ -207,7 +217,7 @@ impl GatewayTable {
         if program.refuses(listener).is_some() { Err(None) } else { Ok(hosts) }
     }
 
-    /// What is wrong with a backend of a route in `home`.
+    /// Validates a backend of a route in the namespace `home`.
     pub fn fault(
         &self,
         home: &Str,
@@ -215,43 +225,42 @@ impl GatewayTable {
         service: Option<&Service>,
     ) -> Option<BackendRefError> {
         let granted = |to: &ObjectKey| {
-            let mut near = self.grants.iter().filter(|(own, _)| own.namespace == to.namespace);
-            near.any(|(_, own)| own.allows(home, &to.name))
+            let mut near = self.grants.iter().filter(|(key, _)| key.namespace == to.namespace);
+            near.any(|(_, grant)| grant.allows(home, &to.name))
         };
         backend_ref_error((home, backend), granted, service)
     }
 
-    /// Where a program sends a request; `draw` picks a number below the sum of the backends' weights.
-    /// None: no rule fits, 404.
+    /// Routes a request; `None` means 404. `draw` picks a number below the sum of the backend weights.
     ///
-    /// Simplified: a request finds all listeners of a program, whatever the port at which it arrives.
+    /// Simplified: all listeners are considered, regardless of the request's port.
     pub fn lead(
         &self,
         program: &GatewayProgram,
         url: &Url,
         draw: impl FnOnce(u64) -> u64,
-    ) -> Option<Course<'_>> {
+    ) -> Option<RouteDecision<'_>> {
         let request = RouteRequest { host: &url.host, path: &url.path, headers: &url.headers };
         let mut best: Option<(MatchScore, &RouteRules, &HttpRouteRule)> = None;
-        for route in self.routes().filter(|own| own.is_for(&url.host)) {
+        for route in self.routes().filter(|route| route.is_for(&url.host)) {
             let hosts = self.hosts(program, route);
             for rule in &route.rules {
                 let Some(fits) = rule.fits(&hosts, &request) else { continue };
-                if best.as_ref().is_none_or(|(known, ..)| fits > *known) {
+                if best.as_ref().is_none_or(|(best_score, ..)| fits > *best_score) {
                     best = Some((fits, route, rule));
                 }
             }
         }
         let (_, route, rule) = best?;
         if rule.redirects() {
-            return Some(Course::Elsewhere);
+            return Some(RouteDecision::Elsewhere);
         }
         let sum = rule.weight();
-        let place = if sum == 0 { 0 } else { draw(sum) };
-        let Some(backend) = rule.backend_at(place) else { return Some(Course::Nowhere) };
+        let offset = if sum == 0 { 0 } else { draw(sum) };
+        let Some(backend) = rule.backend_at(offset) else { return Some(RouteDecision::Nowhere) };
         let (by, service) = (route.key.clone(), backend.service(&route.key.namespace));
         let rule = format!("{}{}", url.host, rule.path()).into();
-        Some(Course::To(MatchedRoute { kind: HTTP_ROUTE, by, rule, service }, backend))
+        Some(RouteDecision::To(MatchedRoute { kind: HTTP_ROUTE, by, rule, service }, backend))
     }
 
     /// The hosts for which a program serves a route, at all listeners that take it.
@@ -268,7 +277,7 @@ impl GatewayTable {
     }
 }
 
-fn put<K: Ord, V>(map: &mut OrderedMap<K, V>, key: K, value: Option<V>) {
+fn set_or_remove<K: Ord, V>(map: &mut OrderedMap<K, V>, key: K, value: Option<V>) {
     match value {
         Some(value) => drop(map.insert(key, value)),
         None => drop(map.remove(&key)),
@@ -283,8 +292,8 @@ mod tests {
 
     fn set(table: &mut GatewayTable, kind: Kind, key: (&str, &str), spec: Value) {
         let json = json!({"metadata": {"namespace": key.0, "name": key.1}, "spec": spec});
-        let Ok(Object::Stored(own)) = Object::from_json(kind, json) else { panic!("{kind}") };
-        table.set(kind, &ObjectKey::new(key.0, key.1), Some(&own));
+        let Ok(Object::Stored(object)) = Object::from_json(kind, json) else { panic!("{kind}") };
+        table.set(kind, &ObjectKey::new(key.0, key.1), Some(&object));
     }
 
     fn program(args: &[&str]) -> Option<GatewayProgram> {
@@ -294,17 +303,17 @@ mod tests {
     }
 
     #[test]
-    fn traefik_acts_on_gateways_when_an_option_tells_it_to() {
+    fn traefik_gateway_support_requires_the_provider_flag() {
         assert_eq!(program(&[]), None);
         assert_eq!(program(&["--providers.kubernetesGateway=false"]), None);
-        let usual = program(&["--providers.kubernetesGateway"]).expect("it acts on them");
-        assert_eq!(usual.ports, [80]);
-        let own = ["--entryPoints.web.address=:8000/tcp", "--providers.kubernetesgateway=true"];
-        assert_eq!(program(&own).expect("it acts on them").ports, [8000]);
+        let default = program(&["--providers.kubernetesGateway"]).expect("it acts on them");
+        assert_eq!(default.ports, [80]);
+        let args = ["--entryPoints.web.address=:8000/tcp", "--providers.kubernetesgateway=true"];
+        assert_eq!(program(&args).expect("it acts on them").ports, [8000]);
     }
 
     #[test]
-    fn a_request_follows_the_oldest_of_the_routes_that_fit_best() {
+    fn oldest_best_matching_route_wins() {
         let mut table = GatewayTable::default();
         set(&mut table, GATEWAY_CLASS, ("", "c"), json!({"controllerName": TRAEFIK}));
         let listeners = json!([{"name": "web", "port": 80, "protocol": "HTTP"}]);
@@ -320,8 +329,8 @@ mod tests {
         let to = |table: &GatewayTable, url: &str| {
             let url = Url::read(url).expect("an address");
             match table.lead(&program, &url, |_| 0)? {
-                Course::To(led, _) => Some(led.service.name.to_string()),
-                Course::Elsewhere | Course::Nowhere => None,
+                RouteDecision::To(led, _) => Some(led.service.name.to_string()),
+                RouteDecision::Elsewhere | RouteDecision::Nowhere => None,
             }
         };
         assert_eq!(to(&table, "a.example/"), None, "there is no such Gateway");

@@ -182,7 +182,7 @@ impl fmt::Display for DrainFlags {
             (self.delete_emptydir_data, " --delete-emptydir-data"),
             (self.disable_eviction, " --disable-eviction"),
         ];
-        flags.iter().filter(|(on, _)| *on).try_for_each(|(_, text)| f.write_str(text))?;
+        flags.iter().filter(|(enabled, _)| *enabled).try_for_each(|(_, text)| f.write_str(text))?;
         if let Some(seconds) = self.grace_period_seconds {
             write!(f, " --grace-period={seconds}")?;
         }
@@ -283,7 +283,9 @@ impl fmt::Display for KubectlCommand {
                 write!(f, "kubectl {} {node}", if *unschedulable { "cordon" } else { "uncordon" })
             }
             KubectlCommand::Drain { node, flags } => write!(f, "kubectl drain {node}{flags}"),
-            KubectlCommand::Taint { node, taint, on } => write_taint_command(f, (node, taint), *on),
+            KubectlCommand::Taint { node, taint, on: enabled } => {
+                write_taint_command(f, (node, taint), *enabled)
+            }
             KubectlCommand::Label { kind, key, label, value } => {
                 let value = value.as_ref().map_or("-".to_owned(), |value| format!("={value}"));
                 write!(f, "kubectl label {} {} {label}{value}", lower(kind), name(key))
@@ -317,10 +319,10 @@ fn write_flood_command(f: &mut fmt::Formatter<'_>, flood: &ListFlood) -> fmt::Re
 fn write_taint_command(
     f: &mut fmt::Formatter<'_>,
     (node, taint): (&Str, &Taint),
-    on: bool,
+    enabled: bool,
 ) -> fmt::Result {
     let Taint { key, value, effect, .. } = taint;
-    let (equals, minus) = (if value.is_empty() { "" } else { "=" }, if on { "" } else { "-" });
+    let (equals, minus) = (if value.is_empty() { "" } else { "=" }, if enabled { "" } else { "-" });
     write!(f, "kubectl taint node {node} {key}{equals}{value}:{}{minus}", effect.name())
 }
 

@@ -4,7 +4,7 @@
 //! combines the inboxes, so sending an unsupported message is a compile error. A component's timers are
 //! defined in the same file, because they use the same queue.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `api` `api_reply` `status_errors` | the API server's protocol: requests · responses and events · errors |
 //! | `apiserver_messages` `etcd` `scheduler_messages` `controller_manager_messages` `kubelet_messages` `node_machine_messages` `kube_proxy_messages` `traffic_client_messages` `metrics_server_messages` `kubectl_messages` | inboxes |

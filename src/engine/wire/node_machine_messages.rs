@@ -277,7 +277,7 @@ pub enum BehaviorChange {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RuntimeTimer {
-    /// The process of a container ends, if the ticket is still valid.
+    /// A container's process exits, if the token is still valid.
     Exit(ContainerId, TimerToken),
     /// Requests in a container are done.
     Done(ContainerId, TimerToken),

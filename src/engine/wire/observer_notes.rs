@@ -155,8 +155,11 @@ pub enum RaftNote {
         /// The leader known to the member; 0 if there is none.
         leader: u64,
     },
-    /// A member voted.
-    Voted { member: u64, term: u64, candidate: u64 },
+    Voted {
+        member: u64,
+        term: u64,
+        candidate: u64,
+    },
     /// Entries were written into a member's log.
     Appended {
         member: u64,
@@ -166,11 +169,22 @@ pub enum RaftNote {
         truncated_from: Option<u64>,
     },
     /// A member persisted its log up to `index`.
-    Persisted { member: u64, index: u64, term: u64 },
+    Persisted {
+        member: u64,
+        index: u64,
+        term: u64,
+    },
     /// A member's commit index advanced.
-    Committed { member: u64, index: u64, term: u64 },
-    /// A member applied an entry.
-    AppliedEntry { member: u64, index: u64, term: u64 },
+    Committed {
+        member: u64,
+        index: u64,
+        term: u64,
+    },
+    AppliedEntry {
+        member: u64,
+        index: u64,
+        term: u64,
+    },
     /// A member installed a snapshot.
     Restored {
         member: u64,
@@ -316,7 +330,7 @@ pub struct RequestNote {
 }
 
 impl RequestNote {
-    /// The Service that did not answer, or the one that was called.
+    /// The Service that failed, or else the one that was called.
     pub fn told_of(&self) -> &ObjectKey {
         self.beyond.as_ref().unwrap_or(&self.service)
     }

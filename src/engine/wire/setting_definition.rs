@@ -15,7 +15,7 @@ pub struct Setting<C: 'static> {
     pub source: &'static str,
     /// Parses a value into the configuration. The error describes the expected format.
     pub set: fn(&mut C, &str) -> Result<(), &'static str>,
-    /// The present value, as text.
+    /// Formats the current value.
     pub get: fn(&C) -> String,
 }
 

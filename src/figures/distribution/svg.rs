@@ -26,7 +26,7 @@ const COLOURS: [[&str; 2]; 6] = [
     ["#6f42b5", "#c3a6f7"],
     ["#1d2730", "#e3e9ef"],
 ];
-/// Curves differ without colour too. Five patterns and six colours give thirty kinds of line.
+/// Dash patterns distinguish curves without colour. With six colours they give thirty line styles.
 const DASHES: [&str; 5] = ["none", "9 4", "2 3", "10 3 2 3", "5 5"];
 
 /// Stacks the charts vertically. `narrow` selects the phone layout.

@@ -122,7 +122,7 @@ pub fn render_terminal(
     lines
 }
 
-/// Breaks a text at blanks, and inside words that are wider than a line.
+/// Wraps text at spaces, splitting words that are wider than a line.
 fn wrap_text(text: &str, available_width: usize) -> Vec<String> {
     let text = escape_unprintable(text);
     let pieces = text.split_whitespace().flat_map(|word| {

@@ -40,7 +40,7 @@ pub struct CodeText {
     pub page: LocalizedText,
 }
 
-/// Declares the codes of one file and `ALL`, the list of them.
+/// Declares a file's diagnostic codes and lists them in `ALL`.
 macro_rules! codes {
     ($(
         $name:ident = $code:literal {

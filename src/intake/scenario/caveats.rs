@@ -188,11 +188,13 @@ fn runtime_created_config_caveats(manifests: &[&Manifest], all: &ObjectIndex<'_>
 
 fn role_allows(role: &SyntaxNode, verb: &str, kind: Kind) -> bool {
     let rules = role.get("rules").map(SyntaxNode::items).unwrap_or_default();
-    let has = |rule: &SyntaxNode, field: &str, word: &str| {
+    let includes = |rule: &SyntaxNode, field: &str, word: &str| {
         let words = rule.get(field).map(SyntaxNode::items).unwrap_or_default();
         words.iter().any(|node| node.text().is_some_and(|text| text == word || text == "*"))
     };
-    rules.iter().any(|rule| has(rule, "resources", kind.facts().plural) && has(rule, "verbs", verb))
+    rules.iter().any(|rule| {
+        includes(rule, "resources", kind.facts().plural) && includes(rule, "verbs", verb)
+    })
 }
 
 /// The names of all objects of a kind that a pod cannot start without.
@@ -409,7 +411,7 @@ impl Caveat {
         filter
             .about
             .as_ref()
-            .map_or(unfiltered, |about| self.is_referenced_by(&about.value, failed))
+            .map_or(unfiltered, |object| self.is_referenced_by(&object.value, failed))
     }
 
     /// Whether `other` refers to this object, its pods or, if `namespace_is_enough`, its namespace.

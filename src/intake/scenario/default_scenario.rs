@@ -212,7 +212,7 @@ fn default_expectation(
 ) -> Option<Expectation> {
     let meta = object.meta();
     let (namespace, name) = (meta.namespace.to_string(), meta.name.to_string());
-    let that = if let Object::Service(service) = object {
+    let predicate = if let Object::Service(service) = object {
         let selects = !service.spec.selector.is_empty();
         let service = Spanned::bare(format!("{namespace}/{name}"));
         let bounds = (Some(1), None, None);
@@ -234,7 +234,12 @@ fn default_expectation(
     };
     // Only the final state counts.
     let from = Spanned::default();
-    Some(Expectation::Settles(Sometime { that, from, within: None, note: String::new() }))
+    Some(Expectation::Settles(Sometime {
+        that: predicate,
+        from,
+        within: None,
+        note: String::new(),
+    }))
 }
 
 /// Expects a dump's healthy workloads to stay healthy, unless a manifest changes them.

@@ -166,7 +166,7 @@ pub(super) fn parse_scenario(text: &str) -> Option<Scenario> {
     deserializer::read(&root, "scenario", &mut DeserializeContext::new(&file, id))
 }
 
-/// Whether a text can be read as RON.
+/// Whether the text parses as RON.
 pub fn is_valid_ron(text: &str) -> bool {
     parse_tree(text).is_some()
 }
@@ -355,13 +355,13 @@ mod tests {
     fn moving_a_scenario_rebases_its_manifest_paths() {
         let text = "(title: \"m/a.yaml\", apply: [\"m/a.yaml\", inline(\"x\")], \
                     steps: [(at: \"1s\", do: apply(\"b.yaml\")), (at: \"2s\", do: delete(\"pod/a\"))])";
-        let here = rebase_paths(text, "scenarios/x.ron", "mine.ron").expect("a scenario");
-        assert!(here.contains("[\"scenarios/m/a.yaml\", inline(\"x\")]"), "{here}");
+        let rebased = rebase_paths(text, "scenarios/x.ron", "mine.ron").expect("a scenario");
+        assert!(rebased.contains("[\"scenarios/m/a.yaml\", inline(\"x\")]"), "{rebased}");
         assert!(
-            here.contains("apply(\"scenarios/b.yaml\")") && here.contains("\"pod/a\""),
-            "{here}"
+            rebased.contains("apply(\"scenarios/b.yaml\")") && rebased.contains("\"pod/a\""),
+            "{rebased}"
         );
-        assert!(here.contains("title: \"m/a.yaml\""), "{here}");
+        assert!(rebased.contains("title: \"m/a.yaml\""), "{rebased}");
         let deep = rebase_paths(text, "scenarios/x.ron", "a/b/mine.ron").expect("a scenario");
         assert!(deep.contains("\"../../scenarios/m/a.yaml\""), "{deep}");
     }

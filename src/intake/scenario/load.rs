@@ -100,7 +100,7 @@ pub fn is_manifest(name: &str) -> Option<bool> {
     }
 }
 
-/// Whether a text begins as a scenario does: with an attribute or a parenthesis, after comments.
+/// Whether the text starts with an attribute or a parenthesis, ignoring comments.
 #[doc(hidden)]
 pub fn looks_like_scenario(text: &str) -> bool {
     let mut rest = text.trim_start_matches('\u{feff}').trim_start();
@@ -245,7 +245,7 @@ impl<'s> ScenarioLoader<'s> {
         Some(self.parse_manifest(id))
     }
 
-    /// Manifests without a scenario: a default cluster, and the expectation that all of it works.
+    /// Loads manifests with the default cluster and expectations.
     fn load_without_scenario(&mut self, names: &[&str], overrides: &Overrides) -> Option<Plan> {
         let others = self.extract_dump(names);
         let manifests = self.load_manifests(&others, overrides);

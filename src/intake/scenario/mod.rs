@@ -6,21 +6,21 @@
 //!
 //! This module does no file I/O; it reads through [`source::Sources`].
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `load` | the entry point: from file names to a plan and diagnostics |
 //! | `schema` `target` `scalar_types` | the scenario language |
-//! | `faults` `steps` `expect` | its words, one file each |
-//! | `context` | what a step can do to a running cluster |
-//! | `check` | names, moments, contradictions |
-//! | `plan` `default_scenario` `overrides` | what the laboratory gets; a scenario for manifests that come alone; command-line overrides |
-//! | `dump` | a cluster that was there before, as `kubectl get` prints it |
-//! | `settings` | a name from a scenario finds its constant |
-//! | `manifest` | Kubernetes YAML, strictly |
+//! | `faults` `steps` `expect` | faults, steps and expectations, one file each |
+//! | `context` | the operations available to a step |
+//! | `check` | checks names, times and contradictions |
+//! | `plan` `default_scenario` `overrides` | the executable plan; the scenario for standalone manifests; command-line overrides |
+//! | `dump` | imports a cluster from `kubectl get` output |
+//! | `settings` | resolves setting names |
+//! | `manifest` | strict parsing of Kubernetes YAML |
 //! | `yaml` `ron` `syntax_tree` `source` `diagnostic` | parsers and diagnostics, re-exported from `prova-syntax` |
-//! | `insert_source_entry` `remove_source_entry` | one more entry in a text, and one less |
-//! | `source_from_arguments` | the text of a scenario that plays what the command line named |
-//! | `caveats` | what is not simulated and could change a verdict |
+//! | `insert_source_entry` `remove_source_entry` | adds and removes entries in scenario source |
+//! | `source_from_arguments` | generates scenario source from command-line arguments |
+//! | `caveats` | unsimulated behavior that could change a verdict |
 //!
 //! Imports: api, programs, cluster, controllers, hosts, kernel, runtime, texts, wire, etcd
 //! Layer: 5

@@ -97,7 +97,7 @@ pub struct ClusterPlan {
     pub links: Vec<Link>,
     /// The enabled add-ons.
     pub addons: Vec<Addon>,
-    /// How the programs of images behave.
+    /// The program behavior of each image.
     pub images: OrderedMap<String, Image>,
     /// The catalogue of programs, with the entries of the scenario and of the command line.
     pub catalog: crate::programs::Catalog,
@@ -112,7 +112,7 @@ pub struct ClusterPlan {
 pub struct NodePlan {
     /// The node name.
     pub name: String,
-    /// CPU \[thousandths of a core\].
+    /// CPU in millicores.
     pub cpu_milli: u64,
     /// Memory \[bytes\].
     pub memory: u64,
@@ -120,9 +120,9 @@ pub struct NodePlan {
     pub storage: u64,
     /// The maximum number of pods.
     pub pods: u32,
-    /// The zone, if it is in one.
+    /// The zone, if any.
     pub zone: Option<String>,
-    /// Further labels; shared by the machines of a group.
+    /// Additional labels, shared within a node group.
     pub labels: Arc<OrderedMap<String, String>>,
     /// Taints; shared by the machines of a group.
     pub taints: Arc<[Taint]>,
@@ -178,7 +178,7 @@ impl Plan {
         ends.scan(0, move |begin, end| self.objects.get(std::mem::replace(begin, end)..end))
     }
 
-    /// Whether the cluster has etcd's members and their clients, and nothing else.
+    /// Whether the cluster consists only of etcd members and their clients.
     pub fn is_etcd_alone(&self) -> bool {
         self.cluster.control_planes == 0 && self.cluster.etcd > 0
     }
@@ -207,8 +207,8 @@ impl Plan {
         })
     }
 
-    /// The plan of a checked scenario; `manifests` are those of `apply`, `later` those of the apply
-    /// steps by the number of the step.
+    /// Builds the plan of a checked scenario. `manifests` come from `apply`; `later` holds each apply step's
+    /// manifests, by step index.
     pub(crate) fn new(
         scenario: Scenario,
         manifests: &[Manifest],

@@ -20,7 +20,7 @@ pub struct Duration(pub TimeSpan);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Size(pub u64);
 
-/// An amount of CPU \[thousandths of a core\], written `"4"` or `"250m"`.
+/// An amount of CPU, stored in millicores and written `"4"` or `"250m"`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Cpu(pub u64);
 
@@ -132,13 +132,16 @@ impl FromStr for Cpu {
 
 /// Parses a non-negative decimal in units of `10^-digits`. Extra digits are rejected.
 fn parse_fixed_point(text: &str, digits: usize) -> Option<u64> {
-    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let (integer, fraction) = text.split_once('.').unwrap_or((text, ""));
     let only_digits = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
-    if whole.is_empty() || fraction.len() > digits || !only_digits(whole) || !only_digits(fraction)
+    if integer.is_empty()
+        || fraction.len() > digits
+        || !only_digits(integer)
+        || !only_digits(fraction)
     {
         return None;
     }
-    format!("{whole}{fraction:0<digits$}").parse().ok()
+    format!("{integer}{fraction:0<digits$}").parse().ok()
 }
 
 impl FromStr for Ratio {
@@ -154,11 +157,11 @@ impl FromStr for Ratio {
 impl fmt::Display for Ratio {
     /// The shortest form that parses to the same value.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (whole, rest) = (self.0 / 1_000_000, self.0 % 1_000_000);
+        let (integer, rest) = (self.0 / 1_000_000, self.0 % 1_000_000);
         let digits = format!("{rest:06}");
         match digits.trim_end_matches('0') {
-            "" => write!(f, "{whole}"),
-            digits => write!(f, "{whole}.{digits}"),
+            "" => write!(f, "{integer}"),
+            digits => write!(f, "{integer}.{digits}"),
         }
     }
 }

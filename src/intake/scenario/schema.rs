@@ -34,7 +34,7 @@ pub use without_kubernetes::{BeforeKubernetes, ManualContainers, Night, RestartS
 #[doc(hidden)]
 pub use crate::aliases::scenario_schema::*;
 
-/// The version of the language that this program reads.
+/// The supported version of the scenario language.
 pub const LANGUAGE_VERSION: u32 = 1;
 
 /// A whole scenario.
@@ -105,7 +105,7 @@ pub struct Cluster {
     pub links: Vec<Link>,
     /// The enabled add-ons. Default: the metrics server.
     pub addons: Vec<Spanned<Addon>>,
-    /// How the programs of images behave, by image (a name without a tag means every tag).
+    /// Program behavior by image. A name without a tag matches every tag.
     pub images: OrderedMap<Spanned<String>, Image>,
     /// The admission webhooks' responses, by webhook name. Default: allow everything.
     pub webhooks: OrderedMap<Spanned<String>, Webhook>,
@@ -136,7 +136,7 @@ pub struct NodeGroup {
     /// The zone (label `topology.kubernetes.io/zone`). Default: none.
     #[serde(default)]
     pub zone: Option<Spanned<String>>,
-    /// Further labels.
+    /// Additional node labels.
     #[serde(default)]
     pub labels: OrderedMap<Spanned<String>, Spanned<String>>,
     /// Taints.
@@ -190,19 +190,19 @@ pub struct Link {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Addon {
-    /// Measures the pods for the HorizontalPodAutoscaler.
+    /// Provides pod metrics to the HorizontalPodAutoscaler.
     MetricsServer,
     /// Adds nodes for unschedulable pods and removes unneeded ones (see [`Autoscale`]).
     ClusterAutoscaler,
 }
 
-/// How the program of an image behaves.
+/// The behavior of an image's program.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 pub struct Image {
-    /// Size of the image; with the registry's speed it decides how long a pull takes.
+    /// The image size, which with the registry's speed determines the pull time.
     pub size: Option<Size>,
-    /// How long a pull takes, whatever the size.
+    /// A fixed pull time, regardless of size.
     pub pull: Option<Duration>,
     /// The time from container start until the process listens.
     pub start: Option<Duration>,
@@ -210,7 +210,7 @@ pub struct Image {
     pub ready: Option<Duration>,
     /// The time from SIGTERM to exit. If it exceeds the grace period, the process gets SIGKILL.
     pub stop: Option<Duration>,
-    /// CPU time that one request costs.
+    /// The CPU time per request.
     pub request_cpu: Option<Duration>,
     /// The I/O wait time per request.
     pub request_wait: Option<Duration>,

@@ -4,14 +4,14 @@
 //! name. `kube-scheduler.kube-api-qps` names a component and a flag; the component is optional if the flag is
 //! unique. Hyphens and case are ignored, so `--max-pods` matches `maxPods`.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `upstream_flag_list` | every name that the real components accept |
-//! | `value_conversion` | values as the real components spell them, and their upper limits |
-//! | `resolve_assignments` | a written name and value become assignments, or a diagnostic |
+//! | `value_conversion` | converts upstream flag values and checks their limits |
+//! | `resolve_assignments` | resolves a name and value into assignments or a diagnostic |
 //! | `list_valued_flags` | flags that hold several settings: `feature-gates`, `eviction-hard` |
-//! | `conflicts` | combinations with which a real component does not start |
-//! | `printed_catalog` | what `prova settings` lists |
+//! | `conflicts` | combinations that a real component rejects at startup |
+//! | `printed_catalog` | the output of `prova settings` |
 
 mod conflicts;
 mod list_valued_flags;
@@ -46,7 +46,7 @@ pub use crate::aliases::scenario_settings::*;
 /// A configurable setting of a component.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SettingInfo {
-    /// The component that has it.
+    /// The component that the setting belongs to.
     pub component: &'static str,
     /// The name of the flag, or of the configuration field where there is no flag.
     pub flag: &'static str,
@@ -63,8 +63,7 @@ const YAML_FILE_SETTINGS: [&str; 1] = ["audit-policy-file"];
 const RENAMED: &[(&str, &[&str])] =
     &[("balancerNodeAside", &["balancerHealthCheckInterval", "balancerHealthCheckThreshold"])];
 
-/// Other real names of a setting, where the flag and the configuration field differ by more than hyphens:
-/// component, other name, setting.
+/// Rows of (component, alias, setting), for flags whose configuration field has a different name.
 const ALIASES: &[(&str, &str, &str)] = &[
     ("kube-scheduler", "clientConnection.qps", "kube-api-qps"),
     ("kube-scheduler", "clientConnection.burst", "kube-api-burst"),
@@ -84,8 +83,8 @@ const ALIASES: &[(&str, &str, &str)] = &[
 
 /// Every setting with the default of the newest Kubernetes.
 static ALL: LazyLock<Vec<SettingInfo>> = LazyLock::new(|| {
-    let known = settings(&Configs::default()).into_iter();
-    known
+    let entries = settings(&Configs::default()).into_iter();
+    entries
         .map(|(component, flag, source, default)| SettingInfo { component, flag, source, default })
         .collect()
 });
@@ -192,7 +191,7 @@ pub fn all() -> Vec<SettingInfo> {
     ALL.clone()
 }
 
-/// The setting of this name, with or without its component.
+/// Looks up a setting by name, with or without the component prefix.
 ///
 /// Errors: the name is unknown or ambiguous.
 pub fn find(name: &str) -> Result<SettingInfo, SettingLookupError> {
@@ -247,26 +246,26 @@ fn suggest_names(name: &str) -> Vec<String> {
     if component.is_some() && !elsewhere.is_empty() {
         return elsewhere.iter().map(|setting| setting.full_name()).collect();
     }
-    let mut known = Vec::new();
+    let mut candidates = Vec::new();
     for setting in ALL.iter() {
         for flag in printed_catalog::names(setting) {
-            known.extend([flag.to_owned(), format!("{}.{flag}", setting.component)]);
+            candidates.extend([flag.to_owned(), format!("{}.{flag}", setting.component)]);
         }
     }
-    nearest(name.trim_start_matches("--"), known.iter().map(String::as_str))
+    nearest(name.trim_start_matches("--"), candidates.iter().map(String::as_str))
 }
 
-/// The component with which a name begins, if any, and the rest of the name.
+/// Splits off the component prefix, if any.
 fn split_component(name: &str) -> (Option<&'static str>, &str) {
     let name = name.trim_start_matches("--");
     let split = name.split_once('.').and_then(|(head, rest)| {
-        let known = ALL.iter().find(|setting| names_match(setting.component, head))?;
-        Some((Some(known.component), rest.trim_start_matches("--")))
+        let matched = ALL.iter().find(|setting| names_match(setting.component, head))?;
+        Some((Some(matched.component), rest.trim_start_matches("--")))
     });
     split.unwrap_or((None, name))
 }
 
-/// Whether two names differ only in hyphens, underscores and capitals.
+/// Compares names, ignoring hyphens, underscores and case.
 fn names_match(name: &str, other: &str) -> bool {
     normalized_chars(name).eq(normalized_chars(other))
 }

@@ -18,7 +18,7 @@ pub use crate::aliases::scenario_target::*;
 #[serde(rename_all = "snake_case")]
 #[serde(rename = "Target")]
 pub enum FaultTarget {
-    /// A worker machine with all that runs on it: `node("n2")`.
+    /// A worker machine and all its processes: `node("n2")`.
     Node(Spanned<String>),
     /// Every worker machine of a zone: `zone("a")`.
     Zone(Spanned<String>),
@@ -42,7 +42,7 @@ pub enum FaultTarget {
     Proxy(Spanned<String>),
     /// The leader at the time of the step: `leader(etcd)`.
     Leader(Election),
-    /// The machine on which a pod of this object runs at that moment (the first by name):
+    /// The machine that runs the object's first pod (by name) when the step runs:
     /// `host_of("deployment/database")`.
     HostOf(Spanned<ObjectRef>),
 }

@@ -1,4 +1,4 @@
-//! Tests that compare the sorted map with one of the standard library.
+//! Tests the sorted map against `BTreeMap`.
 
 use crate::OrderedMap;
 

@@ -56,7 +56,7 @@ impl<T> OrderedSet<T> {
         self.0.pop_first().map(|(member, ())| member)
     }
 
-    /// Keeps the members for which `keep` holds.
+    /// Keeps only the members for which `keep` returns true.
     pub fn retain(&mut self, mut keep: impl FnMut(&T) -> bool) {
         self.0.retain(|member, ()| keep(member));
     }

@@ -120,7 +120,7 @@ pub(super) fn delete_all(
         *cx.run_once(|cx| Ok(cx.deadline(args.duration_nanos("timeout").unwrap_or(0))))?;
     let deleted: Vec<_> = items.iter().zip(uids.iter()).collect();
     let mut errors =
-        cx.for_each(&deleted, |cx, (item, uid)| wait::until_deleted(cx, item, uid, deadline))?;
+        cx.for_each(&deleted, |cx, (item, uid)| wait::wait_for_deletion(cx, item, uid, deadline))?;
     // Ignore wait errors for users who may delete but not watch.
     errors.retain(|error| !matches!(error.code(), 403 | 405));
     aggregate_errors(errors)

@@ -270,7 +270,7 @@ fn watch(
     })?)
     .clone();
     let by_name = format!("metadata.name={}", item.name);
-    // The watch of one object starts with that object, which was printed already.
+    // A single-object watch first sends the current object, which was already printed.
     let (fields, version, skips_first) = match item.name.is_empty() {
         true => (args.text("field-selector"), item.object.text("metadata.resourceVersion"), false),
         false => (by_name.as_str(), "0", true),

@@ -33,7 +33,7 @@ mod wait;
 use crate::context::Context;
 use crate::error::Result;
 
-/// One command of kubectl.
+/// A kubectl command.
 #[derive(Debug)]
 pub(crate) struct Verb {
     /// The command path, such as `rollout status`.

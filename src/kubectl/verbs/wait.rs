@@ -133,7 +133,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             return fail(format!("condition not met for {}", item.short_name()));
         }
         if is_deletion {
-            until_deleted(cx, item, item.object.text("metadata.uid"), deadline)?;
+            wait_for_deletion(cx, item, item.object.text("metadata.uid"), deadline)?;
             return printer.print(cx, &item.object, "condition met");
         }
         let is_met =
@@ -150,8 +150,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     aggregate_errors(errors)
 }
 
-/// Waits until the object with this UID is gone; another one may have taken its name.
-pub(super) fn until_deleted(
+/// Waits until the object with this UID is deleted, even if its name is reused.
+pub(super) fn wait_for_deletion(
     cx: &mut Context<'_>,
     item: &ResourceInfo,
     uid: &str,

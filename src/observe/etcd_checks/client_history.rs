@@ -27,7 +27,7 @@ struct InFlightOperation {
     txn: TxnRequest,
     sent: SimTime,
     /// The latest revision returned to any client when this request was sent.
-    floor: Revision,
+    min_revision: Revision,
     /// The latest committed revision at that time.
     committed: Revision,
 }
@@ -46,7 +46,7 @@ pub(super) struct ClientHistory {
     attempts: SharedMap<Arc<str>, WriteAttempt>,
     /// The revisions of acknowledged deletions. Puts are identified by their unique values instead.
     deletions: SharedMap<Revision, ()>,
-    floor: Revision,
+    min_revision: Revision,
     /// The newest revision whose write was acknowledged.
     pub(super) last_write: Revision,
 }
@@ -86,8 +86,10 @@ impl EtcdChecks {
         for value in put_values(&txn) {
             self.history.attempts.insert(Arc::clone(value), WriteAttempt::default());
         }
-        let (floor, committed) = (self.history.floor, self.store.revision);
-        self.history.pending.insert(id, InFlightOperation { txn, sent: now, floor, committed });
+        let (min_revision, committed) = (self.history.min_revision, self.store.revision);
+        self.history
+            .pending
+            .insert(id, InFlightOperation { txn, sent: now, min_revision, committed });
     }
 
     pub(super) fn on_result(&mut self, id: u64, result: Option<&EtcdResult>) {
@@ -147,7 +149,7 @@ impl EtcdChecks {
             ("member", &member),
             ("key", &key),
             ("revision", &revision),
-            ("floor", &pending.floor),
+            ("floor", &pending.min_revision),
         ];
         if !answer.0 {
             self.results.mark_reached(Situation::TxnConflict);
@@ -165,17 +167,17 @@ impl EtcdChecks {
             self.results.report(evidence, None, &values);
         }
         if is_serializable {
-            if revision < pending.floor {
+            if revision < pending.min_revision {
                 self.results.mark_reached(Situation::StaleSerializableRead);
             }
             return;
         }
-        if revision < pending.floor {
+        if revision < pending.min_revision {
             let lease = self.lease_reads.filter(|_| !wrote && self.has_uneven_ticks);
             let exemption = self.state_loss_fault(header.raft_term).or(lease);
             self.results.report(Evidence::StaleAnswer, exemption, &values);
         }
-        self.history.floor = self.history.floor.max(revision);
+        self.history.min_revision = self.history.min_revision.max(revision);
         if wrote {
             self.history.last_write = self.history.last_write.max(revision);
         }
@@ -212,7 +214,7 @@ impl EtcdChecks {
     }
 }
 
-/// Whether the model gives the same answer in the state at a revision.
+/// Whether the reference model returns the same response at the given revision.
 fn matches_model(
     store: &ReferenceStore,
     txn: &TxnRequest,
@@ -255,7 +257,8 @@ fn as_txn(request: &EtcdRequest) -> TxnRequest {
     TxnRequest { success: vec![operation], ..TxnRequest::default() }
 }
 
-/// Whether the comparisons held, and the answers to the operations; none for other requests.
+/// Returns whether the comparisons succeeded and each operation's response, or `None` for other request
+/// types.
 fn as_responses(response: &EtcdResponse) -> Option<(bool, Vec<ResponseOp>)> {
     let single = if let EtcdResponse::Range(range) = response {
         ResponseOp::Range(range.clone())
@@ -307,7 +310,7 @@ mod tests {
             let pending = InFlightOperation {
                 txn: TxnRequest::default(),
                 sent: SimTime::ZERO,
-                floor: 1,
+                min_revision: 1,
                 committed: 1,
             };
             checks.check_response(&pending, &ResponseHeader::at(0), (true, &[]));

@@ -15,7 +15,7 @@ const PARTITION_WINDOW: Span = Span::millis(300);
 pub(super) struct Elections {
     leaders: OrderedMap<Term, NodeId>,
     votes: OrderedMap<(NodeId, Term), NodeId>,
-    /// The highest term that had a candidate, and how many it had.
+    /// The highest term with a candidate, and its number of candidates.
     campaign: (Term, u32),
     /// The target and term of the latest leadership transfer.
     pub(super) successor: Option<(NodeId, Term)>,
@@ -30,7 +30,7 @@ impl EtcdChecks {
     pub fn record_vote(&mut self, member: NodeId, term: Term, candidate: NodeId) {
         let first = *self.elections.votes.entry((member, term)).or_insert(candidate);
         if first != candidate {
-            let exemption = self.view_by_id(member).and_then(|view| view.state_loss_since(term));
+            let exemption = self.member_by_id(member).and_then(|view| view.state_loss_since(term));
             let (member, first, second) =
                 (member_name(member), member_name(first), member_name(candidate));
             self.results.report(
@@ -55,7 +55,7 @@ impl EtcdChecks {
             return false;
         }
         if old.is_some_and(|old| old.role == Role::Leader) && self.leaders().next().is_some() {
-            self.leases.contested = self.results.now;
+            self.leases.last_leader_change = self.results.now;
         }
         if new.role == Role::Candidate {
             self.count_candidate(new.term);
@@ -83,7 +83,7 @@ impl EtcdChecks {
         let (id, term) = (leader.id, leader.term);
         self.record_vote(id, term, id);
         self.elected_at.push(self.results.now);
-        self.leases.contested = self.results.now;
+        self.leases.last_leader_change = self.results.now;
         if self.leaders().any(|other| other.term < term) {
             self.results.mark_reached(Situation::DeposedLeader);
         }

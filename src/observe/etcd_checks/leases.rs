@@ -19,7 +19,7 @@ pub(super) struct LeaseChecker {
     /// Revocations that were proposed too early, and by how much. They count once they are committed.
     early: OrderedMap<(Index, Term), (Span, Exemption)>,
     /// When a leader was last elected, or stepped down while another leader existed.
-    pub(super) contested: SimTime,
+    pub(super) last_leader_change: SimTime,
 }
 
 impl LeaseChecker {
@@ -40,7 +40,7 @@ impl LeaseChecker {
 
     /// Whether a renewal sent at `sent` can only have reached the current leader.
     pub(super) fn was_leader_stable(&self, sent: SimTime) -> bool {
-        sent >= self.contested + SETTLE_TIME
+        sent >= self.last_leader_change + SETTLE_TIME
     }
 
     /// A clock fault on the leader explains an early expiry only up to the time that its clock gained.

@@ -134,7 +134,7 @@ impl EtcdChecks {
         (entry, command): (Position, &Command),
     ) {
         if let Mutation::LeaseRevoke(lease) = command.mutation {
-            let clock = self.view_by_id(state.id).map(|view| (view.clock_fault, view.clock_gain));
+            let clock = self.member_by_id(state.id).map(|view| (view.clock_fault, view.clock_gain));
             self.leases.on_revoke_proposed(
                 entry,
                 lease,
@@ -241,7 +241,7 @@ impl EtcdChecks {
     ) {
         let term = self.logs.get(index).map_or(0, |entry| entry.committed_in);
         // A member with an old disk also has an old configuration, in which it may win any term.
-        let member_fault = self.view_by_id(state.id).and_then(|view| view.state_loss_since(0));
+        let member_fault = self.member_by_id(state.id).and_then(|view| view.state_loss_since(0));
         let exemption = self.state_loss_fault(term.min(state.term)).or(member_fault);
         let member = member_name(state.id);
         self.results.report_fork(
@@ -267,7 +267,7 @@ impl EtcdChecks {
     ) -> Option<Position> {
         let (index, last) = (state.commit.max(state.applied), self.logs.last_index());
         let Some(term) = member.term_at(index) else {
-            let exemption = self.view_by_id(state.id).and_then(|view| view.disk_fault);
+            let exemption = self.member_by_id(state.id).and_then(|view| view.disk_fault);
             self.results.report(
                 Evidence::CommitBeyondLog,
                 exemption,

@@ -16,7 +16,6 @@ pub struct ObservedMemberState {
     pub leader: Option<NodeId>,
     /// The first index in the log.
     pub first: Index,
-    /// The position of the last log entry.
     pub last: Position,
     pub commit: Index,
     pub applied: Index,

@@ -3,15 +3,15 @@
 //! The checks read the member that handled the event and compare only its changes with their own history, so
 //! the cost per event is constant.
 //!
-//! | file | contents |
+//! | File | Contents |
 //! |---|---|
-//! | `observation` | the events and notes of a run, as input of the checks |
+//! | `observation` | passes the run's events and notes to the checks |
 //! | `member_state` | the member state that the checks read |
 //! | `elections` | votes, leaders, configurations, monotonic state |
 //! | `logs` | log matching, leader completeness, the committed log |
-//! | `reference_store` `stores` | a model that replays that log; the members' stores against it |
+//! | `reference_store` `stores` | a reference model that replays the committed log; store comparisons |
 //! | `client_history` `watches` `leases` | the responses to load clients |
-//! | `violations` | broken properties and rare situations |
+//! | `violations` | property violations and rare situations |
 
 mod client_history;
 mod elections;
@@ -59,11 +59,11 @@ pub struct EtcdChecks {
     state_loss: Option<(&'static str, Term)>,
     /// The setting that lets the leader serve reads without a quorum, if it is enabled.
     lease_reads: Exemption,
-    /// Whether a pause or a wrong clock has let the members tick at different rates.
+    /// Whether a pause or clock fault has made the members tick at different rates.
     has_uneven_ticks: bool,
     /// The index of the member that handles the current event.
     active_member: Option<usize>,
-    /// Messages from before this event belong to the cluster before a restore.
+    /// Messages older than this event predate a restore.
     since: EventId,
     /// Set if a committed entry was discarded before the checks could read it.
     needs_reset: bool,
@@ -138,7 +138,7 @@ impl EtcdChecks {
         &self.results.violations
     }
 
-    /// The first violation of a property, or of any.
+    /// The first violation of `property`, or of any property if `None`.
     pub fn first_violation(&self, property: Option<Property>) -> Option<&BrokenProperty> {
         self.violations()
             .iter()
@@ -154,7 +154,8 @@ impl EtcdChecks {
             .filter(move |situation| reached >> *situation as u32 & 1 == 1)
     }
 
-    /// Whether all members of the leader's configuration run, follow it, and have applied its whole log.
+    /// Whether every member in the leader's configuration is running, follows it, and has applied its entire
+    /// log.
     pub fn is_converged(&self) -> bool {
         self.is_converged
     }
@@ -207,7 +208,7 @@ impl EtcdChecks {
         self.views.get_mut(index).into_iter().for_each(|view| view.restarted = true);
     }
 
-    /// A member has exited on a failed assertion.
+    /// Handles a member that exited on a failed assertion.
     pub fn on_panic(&mut self, index: usize, reason: &str) {
         // The leader may still rely on entries that this member has lost.
         let exemption =
@@ -309,11 +310,11 @@ impl EtcdChecks {
                 usize::try_from(member_name(id).0).ok().and_then(|number| number.checked_sub(1));
             // A member that was replaced or lost state may have acknowledged the entry earlier.
             let is_replaced = self
-                .view_by_name(member_name(id))
+                .member_by_name(member_name(id))
                 .and_then(|view| view.state)
                 .is_some_and(|state| state.id > id);
             is_replaced
-                || self.view_by_id(id).is_some_and(|view| {
+                || self.member_by_id(id).is_some_and(|view| {
                     view.state_loss_since(entry.term).is_some()
                         || index.and_then(members).is_some_and(|member| member.has_on_disk(entry))
                 })
@@ -340,7 +341,7 @@ impl EtcdChecks {
             let expected = (Some(leader.id), leader.term, leader.last.index, leader.revision);
             let agrees = |id: &NodeId| {
                 let state =
-                    self.view_by_id(*id).filter(|view| !view.is_down).and_then(|view| view.state);
+                    self.member_by_id(*id).filter(|view| !view.is_down).and_then(|view| view.state);
                 state.is_some_and(|state| {
                     (state.leader, state.term, state.applied, state.revision) == expected
                 })
@@ -351,12 +352,12 @@ impl EtcdChecks {
         });
     }
 
-    fn view_by_name(&self, member: MemberName) -> Option<&TrackedMember> {
+    fn member_by_name(&self, member: MemberName) -> Option<&TrackedMember> {
         self.views.get(usize::try_from(member.0.checked_sub(1)?).ok()?)
     }
 
-    fn view_by_id(&self, id: NodeId) -> Option<&TrackedMember> {
-        self.view_by_name(member_name(id))
+    fn member_by_id(&self, id: NodeId) -> Option<&TrackedMember> {
+        self.member_by_name(member_name(id))
             .filter(|view| view.state.is_some_and(|state| state.id == id))
     }
 }

@@ -1,4 +1,4 @@
-//! Feeds the checks with the events and notes of a run.
+//! Passes the events and notes of a run to the checks.
 
 use crate::cluster::{ActorRole, Cluster, Directory};
 use crate::etcd::Member;
@@ -47,7 +47,7 @@ impl Observation {
         self.lease_reads = setting;
     }
 
-    /// The checks of etcd's properties, if they run.
+    /// The etcd property checks, if enabled.
     #[doc(hidden)]
     pub fn etcd_checks(&self) -> Option<&EtcdChecks> {
         self.etcd_checks.as_deref()

@@ -14,7 +14,7 @@ use crate::wire::etcd::{
 };
 
 /// Source: etcd-io/etcd:server/lease/lessor.go, `MaxLeaseTTL`.
-const TTL_MAX: i64 = 9_000_000_000;
+const MAX_TTL: i64 = 9_000_000_000;
 
 pub(super) type KeyValueRef = Arc<KeyValue>;
 
@@ -22,7 +22,6 @@ pub(super) type KeyValueRef = Arc<KeyValue>;
 #[derive(Clone, Debug, Default)]
 pub struct StoreBaseline {
     pub revision: Revision,
-    /// The compacted revision.
     pub compacted: Revision,
     pub pairs: Vec<Arc<KeyValue>>,
     pub leases: Vec<LeaseId>,
@@ -54,12 +53,12 @@ impl ReferenceStore {
         model
     }
 
-    /// A key as it was at a revision.
+    /// Looks up a key at the given revision.
     pub(super) fn get(&self, key: &str, at: Revision) -> Option<&KeyValueRef> {
         version_at(self.versions.get(key)?, at)
     }
 
-    /// The keys of an interval as they were at a revision, in order.
+    /// Returns the keys in a range at the given revision, in order.
     pub(super) fn range<'a>(
         &'a self,
         range: &'a KeyRange,
@@ -106,7 +105,7 @@ impl ReferenceStore {
             Mutation::Compact(compact) if compact.revision <= self.revision => {
                 self.compacted = self.compacted.max(compact.revision);
             }
-            Mutation::LeaseGrant { id, ttl } if *ttl <= TTL_MAX => {
+            Mutation::LeaseGrant { id, ttl } if *ttl <= MAX_TTL => {
                 self.leases.get_or_default(id);
             }
             Mutation::LeaseRevoke(id) => self.revoke(*id),
@@ -119,7 +118,7 @@ impl ReferenceStore {
     }
 
     fn apply_txn(&mut self, txn: &TxnRequest) {
-        // Nested comparisons, too, see the state before the transaction.
+        // Nested comparisons also use the state before the transaction.
         let (mut stack, mut selected) = (vec![self.select_branch(txn).iter()], Vec::new());
         while let Some(operations) = stack.last_mut() {
             match operations.next() {

@@ -25,7 +25,7 @@ impl EtcdChecks {
         };
         let expected = entry.revision;
         if state.revision != expected {
-            let exemption = self.view_by_id(state.id).and_then(|view| view.disk_fault);
+            let exemption = self.member_by_id(state.id).and_then(|view| view.disk_fault);
             return self.results.report_fork(
                 Evidence::WrongRevision,
                 exemption,
@@ -75,7 +75,7 @@ impl EtcdChecks {
         member: NodeId,
         (key, revision): (&Key, Revision),
     ) {
-        let exemption = self.view_by_name(member_name(member)).and_then(|view| view.disk_fault);
+        let exemption = self.member_by_name(member_name(member)).and_then(|view| view.disk_fault);
         self.results.report_fork(
             evidence,
             exemption,

@@ -53,8 +53,8 @@ impl WatchChecker {
             // Like a progress notification, a cancellation follows all events up to its revision.
             watch.deliver(response, store)
         } else if response.canceled {
-            let floor = response.compact_revision;
-            let is_compacted = watch.next < floor && floor <= store.compacted;
+            let compacted = response.compact_revision;
+            let is_compacted = watch.next < compacted && compacted <= store.compacted;
             if is_compacted {
                 findings.mark_reached(Situation::WatchCompacted);
             }

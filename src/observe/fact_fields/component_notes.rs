@@ -145,7 +145,7 @@ fn describe_kernel_note(note: KernelNote, directory: &Directory) -> Option<FactF
     Some(FactFields::new(name).with("process", directory.name(slot)))
 }
 
-/// A role as the Raft paper names it.
+/// The role's name in the Raft paper.
 pub fn role_name(role: RaftRole) -> &'static str {
     match role {
         RaftRole::Follower => "follower",

@@ -1,14 +1,14 @@
 //! The fields that describe the data lost by an etcd restore.
 
-use crate::wire::etcd_restore_losses::{Lost, Restored};
+use crate::wire::etcd_restore_losses::{Restored, RevertedObject};
 
 use super::FactFields;
 
 /// Describes the changes lost by a restore: the counts, and the names of objects without a controller.
 pub(super) fn describe_restore(restored: &Restored) -> FactFields {
-    let names = |objects: &[Lost]| {
+    let names = |objects: &[RevertedObject]| {
         let top_level = objects.iter().filter(|object| object.is_own);
-        let name = |object: &Lost| {
+        let name = |object: &RevertedObject| {
             let kind = object.kind.name().to_ascii_lowercase();
             let is_default = matches!(object.key.namespace.as_str(), "" | "default");
             let key = &object.key;

@@ -1,4 +1,4 @@
-//! The fields that name the network rules that a request or a program encountered.
+//! Fact fields for the routing rule or NetworkPolicy that applied to a request or program.
 
 use crate::api::Kind;
 use crate::api::network_policy::PolicyDirection;

@@ -13,7 +13,7 @@ use super::{Fact, FactId, FactKind, Facts};
 #[derive(Clone, Debug)]
 pub(super) struct PrunedFacts {
     since: Time,
-    /// Older facts that a verdict reads.
+    /// Older facts that the verdict needs.
     retained: Chunks<(FactId, Fact), 64>,
     /// The unread facts. `first` is the ID of the oldest one.
     recent: Vec<Fact>,
@@ -83,7 +83,7 @@ impl Facts {
         self.pruned.is_some()
     }
 
-    /// Drops the facts since the first call, except those that a verdict reads.
+    /// Drops the facts recorded since the first call, except those that the verdict needs.
     pub(crate) fn prune(&mut self, now: SimTime) {
         let first = u32::try_from(self.facts.len()).unwrap_or(u32::MAX);
         let pruned = self.pruned.get_or_insert_with(|| PrunedFacts {

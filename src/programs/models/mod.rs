@@ -1,7 +1,6 @@
-//! Program-specific behavior that cannot be expressed as data. An entry enables it with a
-//! [`Model`](crate::Model).
+//! Program-specific behavior that cannot be expressed as data. An entry enables it with a `ProgramModel`.
 //!
-//! Short models are defined next to the rule that they refine; search for `Model::`.
+//! Short models are defined next to the rule that they refine; search for `ProgramModel::`.
 
 pub mod nginx_config_parser;
 mod nginx_directive_contexts;

@@ -71,7 +71,7 @@ pub fn listen_ports(text: &str) -> Vec<i32> {
         .collect()
 }
 
-/// The first argument of every directive of one name.
+/// The first argument of every directive called `name`.
 fn directive_args<'t>(text: &'t str, name: &str) -> Vec<&'t str> {
     let statements = text.split([';', '{', '}']);
     let args = statements.filter_map(|statement| {

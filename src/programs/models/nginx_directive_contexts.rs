@@ -70,17 +70,20 @@ const ALSO_IN_HTTP: [&str; 2] = ["error_log", "include"];
 /// The first directive that is not allowed in its context, or the missing section.
 pub fn find_misplaced_directive(text: &str, context: DirectiveContext) -> Option<String> {
     let names = top_level_directives(text)?;
-    let has = |name: &str| names.iter().any(|other| other == name);
+    let has_directive = |name: &str| names.iter().any(|other| other == name);
     let is_wrong = |name: &&String| {
         let in_main = MAIN_DIRECTIVES.contains(&name.as_str());
         match context {
             // A module can define additional sections.
-            DirectiveContext::Main => !in_main && !has("load_module") && !has("include"),
+            DirectiveContext::Main => {
+                !in_main && !has_directive("load_module") && !has_directive("include")
+            }
             DirectiveContext::Http => in_main && !ALSO_IN_HTTP.contains(&name.as_str()),
             DirectiveContext::Anywhere => false,
         }
     };
-    let lacks_events = context == DirectiveContext::Main && !has("events") && !has("include");
+    let lacks_events =
+        context == DirectiveContext::Main && !has_directive("events") && !has_directive("include");
     names.iter().find(is_wrong).cloned().or_else(|| lacks_events.then(|| "events".to_owned()))
 }
 

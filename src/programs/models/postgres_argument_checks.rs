@@ -1,4 +1,4 @@
-//! PostgreSQL's settings as given on its command line.
+//! Validates PostgreSQL's command-line settings.
 
 use super::postgres_settings_table::{
     ADDED_IN, BOOL_SETTINGS, ENUM_SETTINGS, INTEGER_SETTINGS, NumericSettings, READ_ONLY_SETTINGS,

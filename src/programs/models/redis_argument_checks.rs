@@ -1,4 +1,4 @@
-//! Redis's settings as given on its command line.
+//! Validates Redis's command-line settings.
 
 use crate::reference::{contains_word, is_typo_of};
 use crate::version_range::ImageVersion;

@@ -1,4 +1,4 @@
-//! Traefik's settings, which are the same as options, as environment variables and in a file.
+//! Traefik's known settings, shared by its options, environment variables and configuration file.
 
 /// The child keys of each key, across all versions since 2. `*` is a user-defined name.
 /// Source: traefik/traefik:docs/content/reference/static-configuration/cli-ref.md,

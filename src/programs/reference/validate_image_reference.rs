@@ -5,7 +5,8 @@
 
 const DEFAULT_DOMAIN: &str = "docker.io";
 const LEGACY_DOMAIN: &str = "index.docker.io";
-/// The longest name without registry, tag and digest. Source: as above, `RepositoryNameTotalLengthMax`.
+/// The maximum name length, excluding registry, tag and digest. Source: as above,
+/// `RepositoryNameTotalLengthMax`.
 const MAX_NAME_LEN: usize = 255;
 const MAX_TAG_LEN: usize = 128;
 /// The shortest digest, in hexadecimal digits.

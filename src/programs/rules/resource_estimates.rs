@@ -1,4 +1,4 @@
-//! The memory and the startup time of a program.
+//! Estimates a program's memory usage and startup time.
 //!
 //! Programs are not run, so these are estimates. A scenario's `images` can override them.
 
@@ -162,10 +162,11 @@ mod tests {
         };
         let off = serde_json::json!({"args": ["--performance-schema=OFF"]});
         let file = serde_json::json!({"volumeMounts": [{"name": "v", "mountPath": "/etc/my.cnf"}]});
-        let on = serde_json::json!({"args": ["--performance-schema=ON"]});
+        let enabled = serde_json::json!({"args": ["--performance-schema=ON"]});
         assert!(usage_mib("mysql:8.0", off) < 320 && usage_mib("mysql:8.0", file) < 320);
         assert!(
-            usage_mib("mysql:8.0", on) > 320 && usage_mib("mysql:8.0", serde_json::json!({})) > 320
+            usage_mib("mysql:8.0", enabled) > 320
+                && usage_mib("mysql:8.0", serde_json::json!({})) > 320
         );
     }
 }

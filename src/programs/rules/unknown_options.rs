@@ -93,8 +93,9 @@ impl OptionsRule {
         let name = long.unwrap_or(rest).split('=').next().unwrap_or_default();
         let is_newer = version >= self.versions.end();
         let all = || self.names.iter();
-        let may_be_new = |name: &str| is_newer && !all().any(|known| is_typo_of(name, known));
-        let is_listed = |name: &str| all().any(|known| known == name) || may_be_new(name);
+        let may_be_new =
+            |name: &str| is_newer && !all().any(|candidate| is_typo_of(name, candidate));
+        let is_listed = |name: &str| all().any(|candidate| candidate == name) || may_be_new(name);
         let has_no_list = self.names.is_empty() && self.style != OptionStyle::Traefik;
         if ["", "help", "version"].contains(&name) || has_no_list {
             return false;
@@ -116,7 +117,7 @@ impl OptionsRule {
             }
             OptionStyle::Mariadb => {
                 let is_prefix = |prefix: &str| {
-                    all().any(|known| known.starts_with(prefix)) || may_be_new(prefix)
+                    all().any(|candidate| candidate.starts_with(prefix)) || may_be_new(prefix)
                 };
                 let name = name.to_ascii_lowercase().replace('_', "-");
                 long.is_some() && !is_mysql_option(&name, &is_prefix)

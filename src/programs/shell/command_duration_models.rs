@@ -145,11 +145,11 @@ const fn exit_immediately(code: i32) -> CommandModel {
 pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> CommandModel {
     let name = name.rsplit('/').next().unwrap_or(name);
     let args = || arguments.iter().flatten().map(String::as_str);
-    let has = |options: &[&str]| args().any(|argument| options.contains(&argument));
+    let has_option = |options: &[&str]| args().any(|argument| options.contains(&argument));
     let has_flag = |flag: char| {
         args().any(|arg| arg.starts_with('-') && !arg.starts_with("--") && arg.contains(flag))
     };
-    if has(&["--version", "--help"]) {
+    if has_option(&["--version", "--help"]) {
         return exit_immediately(0);
     }
     match name {
@@ -159,7 +159,7 @@ pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> 
         "pause" => CommandModel::RunsForever,
         "yes" | "watch" | "inotifywait" => CommandModel::RunsForever,
         "top" if !has_flag('n') => CommandModel::RunsForever,
-        "tail" if has_flag('f') || has_flag('F') || has(&["--follow", "--follow=name"]) => {
+        "tail" if has_flag('f') || has_flag('F') || has_option(&["--follow", "--follow=name"]) => {
             CommandModel::RunsForever
         }
         "cat" | "head" | "tail" | "ls" | "stat" | "less" | "more" => {
@@ -180,13 +180,13 @@ pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> 
             })
         }
         // Simplified: netcat keeps listening after the first connection.
-        "nc" | "ncat" | "netcat" if has_flag('l') || has(&["--listen"]) => {
+        "nc" | "ncat" | "netcat" if has_flag('l') || has_option(&["--listen"]) => {
             CommandModel::RunsForever
         }
         "stress" | "stress-ng" => {
             CommandModel::GeneratesLoad(stress_resource_usage::parse_load(arguments))
         }
-        "nginx" if has(&["-t", "-T", "-v", "-V", "-h", "-s"]) => exit_immediately(0),
+        "nginx" if has_option(&["-t", "-T", "-v", "-V", "-h", "-s"]) => exit_immediately(0),
         "timeout" => {
             let time =
                 arguments.iter().flatten().find_map(|arg| parse_sleep_duration(arg).flatten());
@@ -366,8 +366,8 @@ pub(super) fn parse_sleep_duration(word: &str) -> Option<Option<Span>> {
         "d" => 86_400,
         _ => return None,
     };
-    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-    let digits = format!("{whole}{fraction:0<3.3}");
+    let (integer, fraction) = number.split_once('.').unwrap_or((number, ""));
+    let digits = format!("{integer}{fraction:0<3.3}");
     digits.bytes().all(|digit| digit.is_ascii_digit()).then_some(())?;
     let millis = digits.parse::<u64>().ok().and_then(|millis| millis.checked_mul(unit));
     Some(millis.filter(|millis| *millis / 1000 <= MAX_SECONDS).map(Span::millis))

@@ -37,8 +37,8 @@ impl Interpreter<'_> {
         position: CommandPosition,
     ) -> ShellFlow {
         // Only `echo` can use a partly unknown argument.
-        let known: Vec<Argument> = arguments.iter().map(fully_known).collect();
-        let arguments = if name == "echo" { arguments } else { &known };
+        let known_args: Vec<Argument> = arguments.iter().map(fully_known).collect();
+        let arguments = if name == "echo" { arguments } else { &known_args };
         if !contains_word(BUILTINS, name) && self.is_program_missing(name) {
             self.print_unknown();
             self.status = Some(NOT_FOUND);
@@ -183,12 +183,12 @@ impl Interpreter<'_> {
                 self.assumes_success = reachable.is_none();
             }
             CommandModel::Reads(files) => {
-                let known: Vec<Option<bool>> =
+                let exists: Vec<Option<bool>> =
                     files.iter().map(|file| self.file_exists(file)).collect();
                 // Files of unknown status are assumed to exist.
-                (self.status, self.assumes_success) = if known.contains(&Some(false)) {
+                (self.status, self.assumes_success) = if exists.contains(&Some(false)) {
                     (Some(1), false)
-                } else if known.contains(&None) {
+                } else if exists.contains(&None) {
                     (None, true)
                 } else {
                     (Some(0), false)

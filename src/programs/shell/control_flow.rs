@@ -1,4 +1,4 @@
-//! Interprets a script's loops and `run_case` statements.
+//! Interprets a script's loops and case statements.
 
 use super::command_duration_models::Argument;
 use super::endless_loop_transcript::WhileLoop;

@@ -1,4 +1,4 @@
-//! Continues an endless loop for a transcript, up to the age that the transcript covers.
+//! Runs an infinite loop for the time period that a transcript covers.
 
 use super::control_flow::LoopControl;
 use super::interpreter::{CommandPosition, Interpreter, ShellFlow, Termination};

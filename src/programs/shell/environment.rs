@@ -15,7 +15,7 @@ use super::service_env_conflicts;
 use super::service_env_vars::{self, ServiceLinks};
 
 /// Longer hostnames are truncated.
-const HOST_NAME_MAX: usize = 63;
+const MAX_HOSTNAME_LEN: usize = 63;
 
 /// A container's environment according to its manifest. Unknown values are `None`.
 #[derive(Clone, Debug, Default)]
@@ -116,7 +116,7 @@ pub(super) fn host_name(meta: &ObjectMeta, spec: &PodSpec) -> Option<String> {
     let hostname = spec.rest.get("hostname").and_then(|hostname| hostname.as_str());
     let full_name: &str = hostname.unwrap_or(&meta.name);
     // A truncated name must not end in `-` or `.`: `truncatePodHostnameIfNeeded`.
-    let name = match full_name.char_indices().nth(HOST_NAME_MAX) {
+    let name = match full_name.char_indices().nth(MAX_HOSTNAME_LEN) {
         Some((end, _)) => full_name.split_at(end).0.trim_end_matches(['-', '.']).to_owned(),
         None => full_name.to_owned(),
     };

@@ -1,5 +1,5 @@
-//! Images that exit when their manifest names no command: some immediately, some for lack of
-//! configuration.
+//! Images that exit when the manifest specifies no command, either immediately or because configuration is
+//! missing.
 
 use crate::ProgramModel;
 use crate::api::Container;

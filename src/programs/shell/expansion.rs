@@ -206,7 +206,7 @@ impl Interpreter<'_> {
         let CommandModel::Contacts(need) = model_command(name, arguments, false) else {
             return Some(None);
         };
-        // Source: curl(1) `--write-out`; without an answer wget prints no such line.
+        // Source: curl(1) `--write-out`. wget prints no status line if there is no response.
         let no_response = if prints_code { "000" } else { "" };
         let reachable = self.check_reachable(need);
         Some(reachable.map(|reachable| if reachable { "200" } else { no_response }.to_owned()))

@@ -56,7 +56,7 @@ pub(super) struct CommandPosition {
     pub(super) is_condition: bool,
 }
 
-/// What SIGTERM does to a script that has a `trap` for it.
+/// The effect of a script's SIGTERM trap.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Trap {
     /// The script exits with this code.

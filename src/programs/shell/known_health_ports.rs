@@ -54,26 +54,26 @@ pub fn is_port_opened_by_options(
 ) -> Option<bool> {
     let has_setting =
         |names: &[&str]| names.iter().any(|option| setting_value(container, option).is_some());
-    let is = |model| catalog.program(&container.image).is(model);
+    let uses_model = |model| catalog.program(&container.image).is(model);
     match port {
-        9000 if is(ProgramModel::Minio) => {
+        9000 if uses_model(ProgramModel::Minio) => {
             let is_moved = has_setting(&["--address", "MINIO_ADDRESS"]);
             (is_minio_server(container) && !is_moved).then_some(true)
         }
-        // Without an address the console takes any free port.
-        9001 if is(ProgramModel::Minio) => {
+        // Without an address, the console listens on a random port.
+        9001 if uses_model(ProgramModel::Minio) => {
             let is_moved = has_setting(&["--address", "MINIO_ADDRESS"]);
             let has_console = has_setting(&["--console-address", "MINIO_CONSOLE_ADDRESS"]);
             (is_minio_server(container) && !is_moved && !has_console).then_some(false)
         }
         // Any option replaces the image's default configuration file, which opens this port.
-        8222 if is(ProgramModel::Nats) => {
+        8222 if uses_model(ProgramModel::Nats) => {
             let first = container.command.iter().chain(&container.args).next()?;
             let is_server = first.starts_with('-') || first.ends_with("nats-server");
             let opens = ["-m", "-ms", "-c", "--http_port", "--https_port", "--config"];
             (is_server && !has_setting(&opens)).then_some(false)
         }
-        8080 if is(ProgramModel::Traefik) => traefik_opens_internal_port(container),
+        8080 if uses_model(ProgramModel::Traefik) => traefik_opens_internal_port(container),
         _ => None,
     }
 }
@@ -151,15 +151,15 @@ pub(super) fn health_check_returns_404(
     {
         return false;
     }
-    let has = |names: &[&str], word: &str| {
+    let is_set_to = |names: &[&str], word: &str| {
         names.iter().any(|name| {
             setting_value(container, name).is_some_and(|value| value == word || value.is_empty())
         })
     };
     let has_management_port = version(tag(&container.image)) >= KEYCLOAK_MANAGEMENT_PORT_SINCE
-        && !has(KEYCLOAK_MAIN_PORT_SETTINGS[0], "false")
-        && !has(KEYCLOAK_MAIN_PORT_SETTINGS[1], "true");
-    has_management_port || !has(&KEYCLOAK_HEALTH_SETTINGS, "true")
+        && !is_set_to(KEYCLOAK_MAIN_PORT_SETTINGS[0], "false")
+        && !is_set_to(KEYCLOAK_MAIN_PORT_SETTINGS[1], "true");
+    has_management_port || !is_set_to(&KEYCLOAK_HEALTH_SETTINGS, "true")
 }
 
 /// Whether `envFrom` or a mount under `folder` may configure the program. Neither is read here.
@@ -225,20 +225,20 @@ mod tests {
     fn health_ports_open_only_when_enabled() {
         let keycloak = "quay.io/keycloak/keycloak:26.0";
         let otel = "otel/opentelemetry-collector-contrib:0.120.0";
-        let on = json!({"env": [{"name": "KC_HEALTH_ENABLED", "value": "true"}]});
+        let enabled = json!({"env": [{"name": "KC_HEALTH_ENABLED", "value": "true"}]});
         let off = json!({"env": [{"name": "KC_HEALTH_ENABLED", "value": "false"}]});
         let other = json!({"env": [{"name": "KC_HEALTH_ENABLED",
             "valueFrom": {"configMapKeyRef": {"name": "m", "key": "k"}}}]});
         let file = json!({"volumeMounts": [{"name": "v", "mountPath": "/etc/otelcol-contrib"}]});
         for (image, extra, port, open) in [
-            (keycloak, on.clone(), 9000, Some(true)),
+            (keycloak, enabled.clone(), 9000, Some(true)),
             (keycloak, json!({"args": ["start", "--health-enabled=true"]}), 9000, Some(true)),
             (keycloak, json!({"args": ["start", "--metrics-enabled", "true"]}), 9000, Some(true)),
             (keycloak, other, 9000, Some(true)),
             (keycloak, off, 9000, Some(false)),
             (keycloak, json!({}), 9000, Some(false)),
-            (keycloak, on.clone(), 9001, None),
-            ("quay.io/keycloak/keycloak:24.0.5", on, 9000, Some(false)),
+            (keycloak, enabled.clone(), 9001, None),
+            ("quay.io/keycloak/keycloak:24.0.5", enabled, 9000, Some(false)),
             (otel, json!({}), 13133, Some(false)),
             (otel, file, 13133, Some(true)),
             (otel, json!({"args": ["--config=/conf/relay.yaml"]}), 13133, Some(true)),
@@ -319,16 +319,16 @@ mod tests {
 
     #[test]
     fn keycloak_health_returns_404_on_the_main_port() {
-        let on = json!({"env": [{"name": "KC_HEALTH_ENABLED", "value": "true"}]});
+        let enabled = json!({"env": [{"name": "KC_HEALTH_ENABLED", "value": "true"}]});
         let together = json!({"args": [
             "start", "--health-enabled=true", "--http-management-health-enabled=false",
         ]});
         for (image, extra, path, port, expected) in [
-            ("keycloak/keycloak:26.0", on.clone(), "/health/ready", 8080, true),
-            ("keycloak/keycloak:26.0", on.clone(), "/health/ready", 9000, false),
-            ("keycloak/keycloak:26.0", on.clone(), "/realms/master", 8080, false),
+            ("keycloak/keycloak:26.0", enabled.clone(), "/health/ready", 8080, true),
+            ("keycloak/keycloak:26.0", enabled.clone(), "/health/ready", 9000, false),
+            ("keycloak/keycloak:26.0", enabled.clone(), "/realms/master", 8080, false),
             ("keycloak/keycloak:26.4", together, "/health/ready", 8080, false),
-            ("keycloak/keycloak:24.0", on, "/health/ready", 8080, false),
+            ("keycloak/keycloak:24.0", enabled, "/health/ready", 8080, false),
             ("keycloak/keycloak:24.0", json!({}), "/health/ready", 8080, true),
             ("shop/web", json!({}), "/health/ready", 8080, false),
         ] {

@@ -4,7 +4,7 @@
 //! image without a main program exits immediately. A small shell interpreter evaluates the command in
 //! simulated time. Unknown programs are left to the image's model.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `lexer` `parser` `arithmetic` | lexer, parser, arithmetic |
 //! | `environment` `service_env_vars` | a program's environment; Service environment variables |
@@ -17,13 +17,13 @@
 //! | `required_startup_files` | required files |
 //! | `program_argument_checks` `service_env_conflicts` | invalid, required and conflicting settings |
 //! | `container_filesystem` `image_contents` | a container's executables and files |
-//! | `failures_after_startup` | programs that start but fail at their work |
+//! | `failures_after_startup` | programs that fail after startup |
 //! | `probe_responses` `known_health_ports` | probe responses and health ports of well-known servers |
 //! | `script_stdout` `termination_message` | a script's output; the termination message |
-//! | `transcript` `endless_loop_transcript` `exec` | what a command printed and wrote, for `logs`; the command of `exec` |
-//! | `python_exit_codes` | small programs whose exit code follows from their environment |
+//! | `transcript` `endless_loop_transcript` `exec` | recorded output and file writes for `kubectl logs`; `kubectl exec` commands |
+//! | `python_exit_codes` | exit codes of small Python programs |
 //! | `daemonizing_servers` | servers that daemonize |
-//! | `skipped_entrypoint_failures` | servers without the entry point of their image |
+//! | `skipped_entrypoint_failures` | servers started without their image's entrypoint |
 //! | `localhost_bound_servers` | servers that bind to `127.0.0.1` |
 //!
 //! Simplified: only files that a script creates or removes by name are tracked.
@@ -99,7 +99,7 @@ pub type ServiceLookup<'s> = &'s dyn Fn(&ServiceDependency) -> Option<bool>;
 /// Source: containerd/containerd:internal/cri/server/container_start.go `errorStartExitCode`.
 pub const NOT_STARTED: i32 = 128;
 
-/// The name under which a program reaches its own pod.
+/// The hostname that resolves to the program's own pod.
 pub const LOCALHOST: &str = "localhost";
 
 /// A Service that a command contacts, or [`LOCALHOST`].

@@ -68,7 +68,6 @@ pub(super) fn parse_script(script: &str) -> Option<ShellNode> {
 struct ShellParser {
     tokens: Vec<ShellToken>,
     position: usize,
-    /// The current nesting depth.
     depth: u32,
 }
 
@@ -234,7 +233,7 @@ impl ShellParser {
 
     fn parse_if(&mut self) -> Option<ShellNode> {
         let test = self.parse_block("then")?;
-        let then = self.parse_list(&["elif", "else", "fi"])?;
+        let then_branch = self.parse_list(&["elif", "else", "fi"])?;
         let other = if self.eat_keyword("elif") {
             self.depth += 1;
             let other = if self.depth > MAX_DEPTH { None } else { self.parse_if() };
@@ -245,7 +244,7 @@ impl ShellParser {
         } else {
             self.eat_keyword("fi").then(|| ShellNode::List(Vec::new()))?
         };
-        Some(ShellNode::If(Box::new((test, then, other))))
+        Some(ShellNode::If(Box::new((test, then_branch, other))))
     }
 
     fn parse_while(&mut self, until: bool) -> Option<ShellNode> {

@@ -1,4 +1,4 @@
-//! Small Python programs whose exit code follows from their environment, as in the tasks of an Indexed Job.
+//! Predicts the exit codes of small Python programs from their environment, as in an Indexed Job.
 //!
 //! Simplified: supports only `import`, `print`, `exit`, and `if`/`else` on an environment variable used as a
 //! string or integer. Any other program has an unknown exit code.

@@ -25,14 +25,16 @@ fn path_with_override<'a>(container: &'a Container, (path, variable): (&'a str, 
 
 /// Whether a default capability was dropped and not added back.
 fn lacks_capability(capabilities: Option<&Value>, capability: &str) -> bool {
-    let has = |field: &str, word: &str| {
+    let is_listed = |field: &str, word: &str| {
         let list = capabilities.and_then(|caps| caps.get(field)?.as_array());
         let matches = |name: &Value| {
             name.as_str().is_some_and(|name| name.trim_start_matches("CAP_") == word)
         };
         list.is_some_and(|all| all.iter().any(matches))
     };
-    (has("drop", "ALL") || has("drop", capability)) && !has("add", capability) && !has("add", "ALL")
+    (is_listed("drop", "ALL") || is_listed("drop", capability))
+        && !is_listed("add", capability)
+        && !is_listed("add", "ALL")
 }
 
 /// The behavior of a container that is known to lack a required privilege.
@@ -77,9 +79,9 @@ pub(super) fn privilege_failure(
             && (rule.with_command || container.command.is_empty())
             && rule.names.iter().any(|capability| lacks_capability(capabilities, capability))
     });
-    let cannot_own =
+    let lacks_ownership =
         program.is(ProgramModel::PostgresImage) && user != 0 && is_pgdata_root_owned(container, fs);
-    (cannot_write || cannot_change || cannot_own)
+    (cannot_write || cannot_change || lacks_ownership)
         .then(|| exits_without_command::behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true))
 }
 

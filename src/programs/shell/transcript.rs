@@ -75,11 +75,11 @@ pub struct CommandTranscript {
 pub(super) struct RecorderCounts {
     pub(super) effects: usize,
     bytes: usize,
-    /// Commands in the additional iterations of endless loops.
+    /// The number of commands run in extra iterations of infinite loops.
     pub(super) steps: u32,
-    /// Lookups of Services that succeeded, or may have.
+    /// The number of Service lookups that succeeded or may have succeeded.
     pub(super) found: usize,
-    /// Lookups of Services that failed.
+    /// The number of failed Service lookups.
     pub(super) missed: usize,
 }
 

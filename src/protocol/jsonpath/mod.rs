@@ -12,8 +12,8 @@ use serde_json::Value;
 use crate::go_formatting;
 use parse::JsonPathStep;
 
-/// The work that one evaluation may do, in values visited and bytes printed. Unions and recursive
-/// descents multiply, so a short template could otherwise run for ever.
+/// The work limit for one evaluation, in values visited and bytes printed. Unions and recursive descent
+/// multiply the work, so a short template could otherwise run forever.
 const WORK_BUDGET: usize = 16 << 20;
 
 const MAX_RANGE_DEPTH: usize = 32;
@@ -23,7 +23,7 @@ const MAX_RANGE_DEPTH: usize = 32;
 /// # Errors
 /// client-go's message.
 pub fn check(template: &str) -> Result<(), String> {
-    parse::template(template).map(drop)
+    parse::parse_template(template).map(drop)
 }
 
 /// Prints a template such as `{range .items[*]}{.metadata.name}{"\n"}{end}`.
@@ -33,7 +33,7 @@ pub fn check(template: &str) -> Result<(), String> {
 pub fn render(template: &str, object: &Value, allow_missing: bool) -> Result<String, String> {
     let mut text = String::new();
     let mut evaluator = JsonPathEvaluator { allow_missing, budget: WORK_BUDGET };
-    evaluator.print(&parse::template(template)?, object, &mut text, 0)?;
+    evaluator.print(&parse::parse_template(template)?, object, &mut text, 0)?;
     Ok(text)
 }
 
@@ -45,13 +45,13 @@ pub fn find<'a>(path: &str, object: &'a Value) -> Result<Vec<&'a Value>, String>
     let braced = if path.starts_with('{') { path.to_owned() } else { format!("{{{path}}}") };
     let mut evaluator = JsonPathEvaluator { allow_missing: true, budget: WORK_BUDGET };
     let mut values = vec![object];
-    for step in parse::template(&braced)?.first().into_iter().flatten() {
+    for step in parse::parse_template(&braced)?.first().into_iter().flatten() {
         values = evaluator.select(step, &values)?;
     }
     Ok(values)
 }
 
-/// One result as a template prints it: a string without quotes, a collection as JSON.
+/// Formats one result: strings without quotes, collections as JSON.
 pub fn to_text(value: &Value) -> String {
     if value.is_string() || value.is_number() {
         go_formatting::print(value)

@@ -4,7 +4,7 @@
 
 use serde_json::Value;
 
-/// How deep filters and unions may nest.
+/// The nesting limit for filters and unions.
 const MAX_DEPTH: usize = 16;
 
 /// A path operation that maps a list of values to a new list.
@@ -26,7 +26,7 @@ pub(super) enum JsonPathStep {
 }
 
 /// Parses a template into actions. Literal text also becomes an action.
-pub(super) fn template(mut rest: &str) -> Result<Vec<Vec<JsonPathStep>>, String> {
+pub(super) fn parse_template(mut rest: &str) -> Result<Vec<Vec<JsonPathStep>>, String> {
     let mut actions = Vec::new();
     while !rest.is_empty() {
         if let Some(inner) = rest.strip_prefix('{') {

@@ -1,4 +1,4 @@
-//! The containers that `kubectl set` changes.
+//! Selects and updates containers for `kubectl set`.
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/set/helper.go `selectContainers`, set_image.go `setImage`.
 

@@ -24,7 +24,7 @@ const PRESERVED_ANNOTATIONS: [&str; 6] = [
     "deprecated.deployment.rollback.to",
 ];
 
-/// A change of a workload that needs no other object.
+/// A workload update that does not depend on other objects.
 #[derive(Clone, Debug)]
 pub enum RolloutChange {
     /// `rollout restart` at this time, in RFC 3339 and whole seconds.
@@ -35,7 +35,7 @@ pub enum RolloutChange {
     Resume,
 }
 
-/// The workload after a change. `resource` is its plural with the group, as in `deployments.apps`.
+/// Returns the updated workload. `resource` is its qualified resource name, such as `deployments.apps`.
 ///
 /// Errors: the workload's kind or state does not allow the change.
 pub fn apply_change(
@@ -111,7 +111,7 @@ pub fn same_template(a: &Value, b: &Value) -> bool {
     normalize(a) == normalize(b)
 }
 
-/// The revision that an undo returns to; 0 means the one before the newest.
+/// Finds the revision to roll back to; 0 selects the previous revision.
 ///
 /// Errors: the revision does not exist.
 pub fn undo_target<'a>(
@@ -151,7 +151,7 @@ pub fn skipped_undo_message(
     }))
 }
 
-/// The pod template and the annotations of a Deployment after an undo to a ReplicaSet.
+/// A Deployment's pod template and annotations after a rollback to a ReplicaSet.
 pub fn rollback_template_and_annotations(
     deployment: &Value,
     replica_set: &Value,

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::Manager;
 use super::set::Set;
 
-/// How many entries of updates an object keeps; older ones are merged.
+/// The maximum number of Update entries per object. Older ones are merged.
 const MAX_UPDATE_MANAGERS: usize = 10;
 
 /// Limits the names in a parsed entry, because each conflict repeats them. Valid names are shorter.

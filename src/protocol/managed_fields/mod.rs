@@ -56,7 +56,7 @@ pub enum ApplyError {
     },
     /// Status 400.
     BadRequest(String),
-    /// The configuration does not fit the schema: status 500.
+    /// The configuration does not match the schema: status 500.
     Undeclared(String),
 }
 
@@ -125,7 +125,7 @@ pub fn apply(
     Ok(merged)
 }
 
-/// Records the owners after any write but an apply. `new` has its defaults already.
+/// Updates field ownership after a write other than an apply. `new` must already be defaulted.
 ///
 /// The writer may replace `managedFields`, or clear it with `[{}]`. An existing object without
 /// entries stays without them until its first apply.
@@ -186,7 +186,7 @@ fn validate_apply(
     })
 }
 
-/// An object as the API server would hold it, without its entries.
+/// Returns the object as the API server would store it, without `managedFields`.
 fn normalized(schema: &Schema, object: &Value) -> Value {
     let mut object = object.clone();
     entries::write(&mut object, &ManagerEntries::new());
@@ -311,7 +311,7 @@ fn client_side_applied_fields(schema: &Schema, live: &Value, manager: &Manager) 
     fields
 }
 
-/// Keeps an existing annotation current, so that kubectl can go back to client-side apply.
+/// Updates the last-applied annotation if it exists, so that kubectl can switch back to client-side apply.
 fn refresh_last_applied(merged: &mut Value, applied: &Value) {
     let annotations = merged.pointer_mut("/metadata/annotations");
     let Some(annotation) = annotations.and_then(|map| map.get_mut(LAST_APPLIED)) else { return };

@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use crate::go_formatting;
 use crate::schema::SchemaCursor;
 
-/// A tree of path elements as FieldsV1 spells them: `f:name`, `k:{"name":"a"}`, `v:"a"`, `i:0`.
+/// A tree of path elements in FieldsV1 notation: `f:name`, `k:{"name":"a"}`, `v:"a"`, `i:0`.
 ///
 /// Invariant: no child is empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! Operations on a value that follow its schema: its fields, comparison, merging and removal.
+//! Schema-aware operations on values: field sets, comparison, merging and removal.
 //!
 //! Source: kubernetes-sigs/structured-merge-diff:typed.
 

@@ -34,7 +34,7 @@ pub struct Struct {
     pub(crate) is_atomic: bool,
 }
 
-/// A field with its marks, which `.ci/protocol-marks` explains.
+/// A field and its markers, which are documented in `.ci/protocol-marks`.
 #[derive(Debug)]
 pub struct StructField {
     pub(crate) name: &'static str,
@@ -57,7 +57,6 @@ pub enum BuiltinType {
     Bytes,
     /// Holds the Kubernetes type name: `Time` or `MicroTime`.
     Time(&'static str),
-    /// A resource quantity.
     Quantity,
     /// An `IntOrString`.
     IntOrText,

@@ -13,7 +13,7 @@ pub(crate) enum SchemaCursor<'a> {
     BuiltIn(&'static BuiltinType, Option<&'static StructField>),
     /// An OpenAPI schema, and whether it describes a whole resource with `metadata`.
     Custom(&'a Value, bool),
-    /// Anything: maps merge by key, and lists are atomic.
+    /// No schema: maps merge by key, and lists are atomic.
     Unknown,
 }
 

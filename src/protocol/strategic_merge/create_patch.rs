@@ -10,7 +10,7 @@ use super::{DELETE_FROM_LIST, Object, PATCH, RETAIN_KEYS, SET_ORDER};
 use crate::go_formatting;
 use crate::schema::SchemaCursor;
 
-/// Which differences go into the patch.
+/// Selects which differences the patch includes.
 #[derive(Clone, Copy)]
 pub(super) struct Diff {
     /// Additions count as changes.
@@ -108,8 +108,9 @@ impl Diff {
             }
         }
         if key.is_none() {
-            // Upstream compares the new scalars with the old ones sorted. That decides whether `kubectl apply`
-            // says "configured". A two-way patch also keeps the one new order that this would miss.
+            // Upstream compares the new scalars with the sorted old ones, which determines whether `kubectl
+            // apply` prints "configured". A two-way patch also includes the one reordering that this
+            // comparison would miss.
             let mut sorted = old.to_vec();
             sorted.sort_by_cached_key(go_formatting::print);
             is_reordered = sorted != new || (is_reordered && self.has_deletions);

@@ -1,4 +1,4 @@
-//! The package's tests: records of a real API server and kubectl, and seeded properties.
+//! Tests against recorded output of a real API server and kubectl, and seeded property tests.
 
 #![cfg(test)]
 
@@ -12,7 +12,7 @@ mod schema;
 use prova_protocol::schema::Schema;
 use serde_json::Value;
 
-/// The cases of a file that `.ci/protocol-records` wrote.
+/// Parses the test cases recorded by `.ci/protocol-records`.
 fn cases(lines: &str) -> Vec<Value> {
     let cases: Vec<Value> = lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     assert!(!cases.is_empty());
@@ -34,7 +34,7 @@ fn unhex(text: &str) -> Vec<u8> {
     (0..text.len()).step_by(2).map(byte).collect()
 }
 
-/// Collects the differences from a record, so that one run shows them all.
+/// Collects mismatches with the recorded output, so that one run reports all of them.
 #[derive(Default)]
 struct Differences(Vec<String>);
 

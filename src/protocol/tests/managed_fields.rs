@@ -66,7 +66,7 @@ fn replay_step(schema: &Schema, step: &Value, live: &Value) -> Result<Value, App
     Ok(new)
 }
 
-/// The real order of several managers' causes is random.
+/// The real API server lists causes from several managers in random order.
 fn sorted(causes: &Value) -> Vec<Value> {
     let mut causes = causes.as_array().unwrap().clone();
     causes.sort_by_key(|cause| cause["message"].to_string());

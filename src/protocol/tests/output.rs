@@ -1,4 +1,4 @@
-//! YAML, JSONPath and times as kubectl prints them.
+//! Tests that YAML, JSONPath and time output match kubectl.
 
 use prova_protocol::{jsonpath, time, yaml};
 use serde_json::json;
@@ -51,7 +51,7 @@ fn exponential_jsonpath_template_hits_the_budget() {
 }
 
 #[test]
-fn times_convert_in_both_directions() {
+fn timestamps_round_trip() {
     assert_eq!(time::parse("2026-01-01T03:00:00.5+03:00"), Some((1_767_225_600, 500_000_000)));
     assert_eq!(time::format(-1, Some(7)), "1969-12-31T23:59:59.000007Z");
     for seconds in (-62_135_596_800..253_402_300_799).step_by(99_999_989) {

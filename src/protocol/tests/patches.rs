@@ -1,4 +1,4 @@
-//! Strategic and JSON merge patches against the records.
+//! Tests strategic and JSON merge patches against recorded results.
 
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::{Value, json};

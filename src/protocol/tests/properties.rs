@@ -1,4 +1,4 @@
-//! Seeded properties: patches round-trip, and mutated input gives a result or an error.
+//! Seeded property tests: patches round-trip, and mutated input never panics.
 
 use prova_protocol::managed_fields::{self, Manager};
 use prova_protocol::{jsonpath, merge_patch, openapi, protobuf, strategic_merge, time, yaml};
@@ -24,7 +24,7 @@ impl Random {
         &items[self.below(items.len())]
     }
 
-    /// Replaces, adds or repeats one value somewhere.
+    /// Replaces, adds or duplicates a random value.
     fn mutate(&mut self, value: &mut Value) {
         let replacement = json!([null, 1, -0.5, "", "delete", "replace", true, [], {}, [[]], [null], [{}], ["a", 1], [{"name": {}}]]);
         let replacement = self.pick(replacement.as_array().unwrap()).clone();
@@ -80,7 +80,7 @@ fn a_two_way_patch_turns_the_original_into_the_modified_object() {
 }
 
 #[test]
-fn mutated_protobuf_is_decoded_or_refused() {
+fn mutated_protobuf_does_not_panic() {
     let cases = cases(include_str!("records/protobuf.jsonl"));
     let bodies: Vec<_> = cases.iter().map(|case| unhex(text(&case["body"]))).collect();
     let (mut random, mut decoded, alphabet) = (Random(2), 0, Vec::from_iter(0..=255));
@@ -98,7 +98,7 @@ fn mutated_protobuf_is_decoded_or_refused() {
 }
 
 #[test]
-fn mutated_patches_are_applied_or_refused() {
+fn mutated_patches_do_not_panic() {
     let cases = cases(include_str!("records/strategic_merge.jsonl"));
     let (mut random, mut applied) = (Random(3), 0);
     for _ in 0..3000 {
@@ -116,7 +116,7 @@ fn mutated_patches_are_applied_or_refused() {
 }
 
 #[test]
-fn mutated_configurations_owners_and_schemas_are_applied_or_refused() {
+fn mutated_apply_inputs_do_not_panic() {
     let steps = cases(include_str!("records/managed_fields.jsonl"));
     let widget =
         steps.iter().map(|step| &step["schema"]).find(|schema| schema.is_object()).unwrap();
@@ -143,7 +143,7 @@ fn mutated_configurations_owners_and_schemas_are_applied_or_refused() {
 }
 
 #[test]
-fn mutated_templates_and_times_are_read_or_refused() {
+fn mutated_templates_and_timestamps_do_not_panic() {
     let cases = cases(include_str!("records/jsonpath.jsonl"));
     let (mut random, mut rendered) = (Random(5), 0);
     let mutated = |random: &mut Random, text: &str| {

@@ -1,4 +1,4 @@
-//! Decoding against the records: protobuf, unknown fields and type errors.
+//! Tests protobuf decoding, unknown fields and type errors against recorded results.
 
 use prova_protocol::protobuf;
 use prova_protocol::schema::Schema;
@@ -29,7 +29,7 @@ fn delete_options_decode_in_any_version() {
 }
 
 #[test]
-fn unknown_fields_and_wrong_types_get_the_real_messages() {
+fn unknown_field_and_type_errors_match_a_real_api_server() {
     let mut differences = Differences::default();
     for mut case in cases(include_str!("records/decoding.jsonl")) {
         let schema = schema_of(&case["body"], &case["schema"]);

@@ -169,7 +169,7 @@ fn escape(ch: char) -> String {
     }
 }
 
-/// A merge sort. The order of keys is not transitive in rare cases, on which `sort_by` may panic.
+/// Uses merge sort, because the key order is not always transitive and `sort_by` could panic.
 fn sort(entries: &mut Vec<(&String, &Value)>) {
     if entries.len() < 2 {
         return;

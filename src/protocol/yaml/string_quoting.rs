@@ -77,8 +77,8 @@ fn resolves_to_non_string(text: &str) -> bool {
 /// Numbers such as `12:30:45.5`.
 fn is_sexagesimal(text: &str) -> bool {
     let text = text.strip_prefix(['+', '-']).unwrap_or(text);
-    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let Some((first, rest)) = whole.split_once(':') else { return false };
+    let (integer, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let Some((first, rest)) = integer.split_once(':') else { return false };
     first.starts_with(|ch: char| ch.is_ascii_digit())
         && first.chars().chain(fraction.chars()).all(|ch| ch.is_ascii_digit() || ch == '_')
         && rest

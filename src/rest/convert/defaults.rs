@@ -180,9 +180,9 @@ fn visit(json: &mut Value, stored: &Value, path: &str, callback: Visit<'_>) {
         by_name
             .extend(stored_items.iter().filter_map(|entry| Some((entry["name"].as_str()?, entry))));
         for (index, item) in json.as_array_mut().into_iter().flatten().enumerate() {
-            let in_place = stored_items.get(index).filter(|entry| entry["name"] == item["name"]);
+            let same_index = stored_items.get(index).filter(|entry| entry["name"] == item["name"]);
             let named = item["name"].as_str().and_then(|name| by_name.get(name).copied());
-            visit(item, in_place.or(named).unwrap_or(&Value::Null), rest, callback);
+            visit(item, same_index.or(named).unwrap_or(&Value::Null), rest, callback);
         }
     } else if let Some(inner) = json.get_mut(step) {
         visit(inner, &stored[step], rest, callback);

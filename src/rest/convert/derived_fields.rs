@@ -1,6 +1,6 @@
 //! Fills in the fields that clients expect and the simulation does not store, and strips them again.
 //!
-//! Each rule is written once for both directions: its value follows from stored fields alone.
+//! Each rule serves both directions, because its value is derived only from stored fields.
 
 use prova_engine::api::Kind;
 use serde_json::{Value, json};
@@ -58,7 +58,7 @@ pub(super) fn apply(kind: Kind, direction: ConversionDirection, json: &mut Value
     rules(direction, json);
 }
 
-/// Removes the zeros that stand for an absent field in the stored types.
+/// Removes zero values that represent absent fields in the stored types.
 fn omit_zeros(direction: ConversionDirection, json: &mut Value) {
     if direction == ConversionDirection::Strip {
         return;
@@ -134,7 +134,7 @@ fn convert_service(direction: ConversionDirection, json: &mut Value) {
     if let Some(address) = &address {
         rules.push(("clusterIPs", json!([address])));
     }
-    // A client that changes the type sends the fields of the former type back.
+    // A client that changes the Service type still sends the old type's fields.
     let is_stripped = direction == ConversionDirection::Strip;
     if kind != "ExternalName" || is_stripped {
         let family = if address.is_some_and(|ip| ip.contains(':')) { "IPv6" } else { "IPv4" };
@@ -157,8 +157,7 @@ fn load_balancer_status(direction: ConversionDirection, json: &mut Value) {
     direction.apply_field(json, "", "status", json!({"loadBalancer": {}}));
 }
 
-/// A kubelet's Events name its node by name in place of a UID, and `kubectl describe node` selects
-/// by that.
+/// Kubelet Events use the node name as the UID, and `kubectl describe node` selects on it.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `nodeRef`.
 fn convert_event(direction: ConversionDirection, json: &mut Value) {

@@ -1,9 +1,9 @@
 //! Converts between stored objects and the JSON that clients see.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `derived_fields` | fields that clients expect and the simulation does not store |
-//! | `defaults` | defaults that it does not store, and how a write keeps them from becoming changes |
+//! | `defaults` | defaults that are served but not stored, and their handling on writes |
 //! | `api_versions` | `autoscaling/v1` and `events.k8s.io/v1` |
 //!
 //! Simplified: the versions of a custom kind differ only in `apiVersion`, as with the conversion
@@ -27,8 +27,8 @@ use crate::served_resources::ServedResource;
 
 pub(crate) use self::defaults::align as align_defaults;
 
-/// The times that are shifted, from 1971 to the year 9000. Others stand for "never" or "always".
-/// Unit: Unix seconds.
+/// The range of timestamps to shift, in Unix seconds (years 1971 to 9000). Values outside it mean "never" or
+/// "always".
 const SHIFTABLE_TIMES: Range<i64> = 31_536_000..221_845_392_000;
 
 /// Like [`to_served`], but with every `Time` in whole seconds and the status's empty values as a real server
@@ -58,7 +58,7 @@ fn canonical_time(text: &mut String, is_micro_time: bool) {
     }
 }
 
-/// Gives the status exactly the empty values that the Go type prints.
+/// Normalizes the status's empty values to match Go's JSON encoding.
 ///
 /// Simplified: the spec keeps the empty values that it was written with. A client that sends it back
 /// must not change it, because a change of a pod template starts a rollout.
@@ -131,7 +131,7 @@ fn check_referenced_kinds(kind: Kind, json: &Value) -> Result<(), String> {
     Ok(())
 }
 
-/// Adds `seconds` to every timestamp, and gives a `MicroTime` on a whole second its six decimals.
+/// Adds `seconds` to every timestamp, and pads a whole-second `MicroTime` to six decimals.
 ///
 /// Invariant: other fractions and the time zone are preserved, so the fields of a custom resource survive a
 /// round trip unchanged.

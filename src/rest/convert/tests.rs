@@ -69,7 +69,7 @@ fn time_shift_round_trip_preserves_custom_resource_times() {
 }
 
 #[test]
-fn an_owner_of_an_excessively_long_kind_is_refused() {
+fn owner_reference_with_overlong_kind_is_rejected() {
     let resource = ServedResource::from_kind(Kind::ConfigMap, "v1");
     let owned_by = |kind: &str| {
         let owner = json!({"apiVersion": "example.com/v1", "kind": kind, "name": "a", "uid": ""});

@@ -16,7 +16,7 @@ use prova_protocol::time;
 
 use crate::RestContext;
 
-/// A run of a container that has started.
+/// The command inputs of a started container.
 pub(super) struct ContainerInputs<'a> {
     pub(super) run: ContainerRun<'a>,
     pub(super) started: SimTime,
@@ -63,7 +63,7 @@ impl<'a> ContainerInputs<'a> {
         })
     }
 
-    pub(super) fn subject(&self) -> TargetContainer<'_> {
+    pub(super) fn target_container(&self) -> TargetContainer<'_> {
         TargetContainer {
             catalog: self.run.catalog,
             spec: &self.spec,
@@ -92,7 +92,8 @@ impl<'a> ContainerInputs<'a> {
         let lookup_at =
             |need: &ServiceDependency, age: Span| self.run.service_was_reachable(need, age);
         let date = |age: Span| format_date(unix_seconds(env, self.started + age));
-        let mut transcript = shell::record_transcript(self.subject(), until, &lookup_at, &date);
+        let mut transcript =
+            shell::record_transcript(self.target_container(), until, &lookup_at, &date);
         for (at, _) in &mut transcript.effects {
             *at = age.min(*at);
         }
@@ -159,7 +160,7 @@ pub(super) fn unix_seconds(env: RestContext<'_>, at: SimTime) -> i64 {
     seconds.saturating_add(env.time_offset)
 }
 
-/// Formats a time like `format_date`: `Thu Jan  1 00:00:30 UTC 2026`.
+/// Formats a time like date(1): `Thu Jan  1 00:00:30 UTC 2026`.
 pub(super) fn format_date(unix_seconds: i64) -> String {
     let name = |names: &'static str, index: i64| {
         names.split(' ').nth(usize::try_from(index).unwrap_or(0)).unwrap_or_default()

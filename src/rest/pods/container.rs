@@ -64,7 +64,7 @@ pub(super) fn connect<'a>(env: RestContext<'a>, pod: &Pod) -> Result<&'a Runtime
     let kubelet = cluster.directory().slot(ActorRole::Kubelet(number));
     if env.sim.state(kubelet) == ActorState::Crashed {
         Err(Unreachable::KubeletDown)
-    } else if api_server_reachability::is_reached_by_server(env, kubelet) {
+    } else if api_server_reachability::is_reachable_from_server(env, kubelet) {
         Ok(runtime)
     } else {
         Err(Unreachable::TimedOut)
@@ -95,7 +95,7 @@ pub(super) fn kubelet_endpoint(env: RestContext<'_>, pod: &Pod) -> Result<String
     Ok(format!("{}:10250", internal.and_then(|entry| entry["address"].as_str()).unwrap_or(name)))
 }
 
-/// The 500 for an error between the API server and a container.
+/// Builds a 500 response for a failure between the API server and a container.
 pub(super) fn backend_error(message: &str) -> Response {
     status_responses::failure(500, "", message, Value::Null)
 }
@@ -106,5 +106,5 @@ pub(super) fn runs<'a>(
     pod: &Pod,
     index: ContainerIndex,
 ) -> Vec<ContainerRun<'a>> {
-    runtime.runs_of(pod).into_iter().rev().filter(|run| run.index == index).collect()
+    runtime.container_runs(pod).into_iter().rev().filter(|run| run.index == index).collect()
 }

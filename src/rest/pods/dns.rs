@@ -21,7 +21,7 @@ const MAX_CNAME_CHAIN: usize = 8;
 
 /// The result of a DNS query.
 pub(super) enum Resolution {
-    /// CNAME records, then A records unless the last alias leads out of the cluster.
+    /// CNAME records, followed by A records unless the last alias points outside the cluster.
     Records(Vec<DnsRecord>),
     /// NXDOMAIN.
     NoName,
@@ -110,7 +110,7 @@ pub(super) fn resolve(context: &ExecContext<'_>, name: &str) -> Result<Resolutio
     Ok(Resolution::Records(found))
 }
 
-/// Whether a name could only be that of a Service or of one of its pods.
+/// Whether a name can only refer to a Service or one of its pods.
 fn is_internal(context: &ExecContext<'_>, rules: &ProxyRules, name: &str) -> bool {
     let Some((_, last)) = name.rsplit_once('.') else { return name != "localhost" };
     let namespace = context.pod.metadata.namespace.as_str();

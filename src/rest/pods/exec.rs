@@ -67,7 +67,7 @@ pub(super) fn handle(
     let (connections, files) = (Cell::new(0), OnceCell::new());
     let context = ExecContext { env, pod, runtime, inputs, connections, files };
     let host = |name: &str, arguments: &[&str]| context.run(name, arguments);
-    let result = shell::execute(context.inputs.subject(), changes, &command, &host);
+    let result = shell::execute(context.inputs.target_container(), changes, &command, &host);
     let ExecOutput { stdout, stderr, code } = result.map_err(|part| not_simulated(&part))?;
     let response =
         Response::json(200, &json!({"stdout": stdout, "stderr": stderr, "exitCode": code}));

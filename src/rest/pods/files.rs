@@ -1,4 +1,4 @@
-//! The files that a container is known to have, and `cat` and `ls` of them.
+//! A container's known files, and the `cat` and `ls` commands.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,11 +17,11 @@ const INCOMPLETE: &str =
 
 pub(super) struct FileSystem {
     files: FileContents,
-    /// The mount points, each with whether all of its files are known.
+    /// Maps each mount point to whether all its files are known.
     mounts: BTreeMap<String, bool>,
 }
 
-/// The rest of a path below a directory; empty for the directory itself.
+/// Returns `path` relative to `directory`; empty if they are equal.
 pub(super) fn relative_to<'p>(path: &'p str, directory: &str) -> Option<&'p str> {
     match path.strip_prefix(directory.trim_end_matches('/'))? {
         "" => Some(""),
@@ -89,7 +89,7 @@ impl FileSystem {
         enclosing.max_by_key(|(dir, _)| dir.len()).map(|(_, is_complete)| *is_complete)
     }
 
-    /// The known entries of a directory; none when it is not known to be one.
+    /// The known entries of a directory, or `None` if the path is not a known directory.
     fn entries(&self, directory: &str) -> Option<BTreeSet<&str>> {
         let all = self.files.keys().chain(self.mounts.keys());
         let children: Vec<&str> = all.filter_map(|file| relative_to(file, directory)).collect();

@@ -1,6 +1,6 @@
-//! `wget` and `curl`: whether a request is answered, and by which pod.
+//! Simulates `wget` and `curl`, reporting which pod responds, if any.
 //!
-//! Simplified: the response is not known, so every answer counts as a success.
+//! Simplified: response contents are unknown, so every response counts as a success.
 //! Source: busybox.net/downloads/BusyBox.html, `wget`; curl(1), "Exit codes".
 
 use prova_engine::programs::shell::ExecOutput;
@@ -73,7 +73,7 @@ impl HttpClientFlags {
         let (mut switches, mut urls) = (Vec::new(), Vec::new());
         let mut words = arguments.iter().copied();
         while let Some(word) = words.next() {
-            // Each option of the word, with the value that is attached to it.
+            // Split the argument into options and their attached values.
             let options: Vec<(String, &str)> = if word.starts_with("--") {
                 let (name, value) = word.split_once('=').unwrap_or((word, ""));
                 vec![(name.to_owned(), value)]
@@ -151,8 +151,9 @@ pub(super) fn curl(context: &ExecContext<'_>, arguments: &[&str]) -> Result<Exec
         ConnectOutcome::Refused(_) => (7, format!("{failed}: Connection refused")),
         ConnectOutcome::TimedOut => (28, format!("{failed}: Timeout was reached")),
     };
-    let has = |short: &str, long: &str| switches.iter().any(|flag| flag == short || flag == long);
-    let is_silent = has("-s", "--silent") && !has("-S", "--show-error");
+    let has_flag =
+        |short: &str, long: &str| switches.iter().any(|flag| flag == short || flag == long);
+    let is_silent = has_flag("-s", "--silent") && !has_flag("-S", "--show-error");
     let stderr = if is_silent { String::new() } else { format!("curl: ({code}) {error}\n") };
     Ok(ExecOutput::failure(code, stderr))
 }

@@ -1,4 +1,4 @@
-//! The subresource `log`: its options, the choice of a container's run, and `follow`.
+//! The `log` subresource: options, container instance selection and streaming.
 
 use std::sync::Arc;
 
@@ -13,7 +13,9 @@ use super::command_inputs::{ContainerInputs, unix_seconds};
 use super::container::{self, Unreachable};
 use super::log_lines::{ContainerLog, TimedLogLine};
 use crate::resource_routing::QueryParams;
-use crate::{Handled, ResponseStream, RestContext, StreamChunk, StreamSource, status_responses};
+use crate::{
+    RequestOutcome, ResponseStream, RestContext, StreamChunk, StreamSource, status_responses,
+};
 
 /// The maximum number of lines in one response or chunk.
 const MAX_LINES: usize = 50_000;
@@ -44,11 +46,11 @@ pub(super) fn handle(
     env: RestContext<'_>,
     pod: &Arc<Pod>,
     query: &QueryParams,
-) -> Result<Handled, Response> {
+) -> Result<RequestOutcome, Response> {
     let (mut format, tail) = parse_options(env, query)?;
     let (index, name) = container::select_container(pod, query)?;
     if pod.spec.node_name.is_empty() {
-        return Ok(Handled::Response(status_responses::text(200, "")));
+        return Ok(RequestOutcome::Response(status_responses::text(200, "")));
     }
     let endpoint = container::kubelet_endpoint(env, pod)?;
     let runtime = container::connect(env, pod).map_err(|reason| {
@@ -62,7 +64,7 @@ pub(super) fn handle(
     let mut runs = runs.filter(|run| i64::from(run.attempt) <= attempt && runtime.daemon_up());
     let Some(inputs) = runs.find_map(|run| ContainerInputs::new(env, pod, run)) else {
         let message = format!("unable to retrieve container logs for {id}");
-        return Ok(Handled::Response(status_responses::text(200, message)));
+        return Ok(RequestOutcome::Response(status_responses::text(200, message)));
     };
     let ContainerLog { mut lines, closing, next, .. } = ContainerLog::from_inputs(env, &inputs);
     let has_ended = !closing.is_empty();
@@ -70,12 +72,12 @@ pub(super) fn handle(
     let bytes = format.write(env, &lines, tail);
     let head = status_responses::text(200, "");
     if query.flag("follow") != Some(true) {
-        return Ok(Handled::Response(Response { body: bytes, ..head }));
+        return Ok(RequestOutcome::Response(Response { body: bytes, ..head }));
     }
     let backlog = Some(StreamChunk { bytes, is_last: has_ended || format.bytes_left == 0 });
     let (run, sent_until) = (inputs.run.id, env.sim.now());
     let follow = LogFollower { pod: pod.clone(), run, format, backlog, sent_until, next };
-    Ok(Handled::ResponseStream(head, ResponseStream(StreamSource::Log(Box::new(follow)))))
+    Ok(RequestOutcome::ResponseStream(head, ResponseStream(StreamSource::Log(Box::new(follow)))))
 }
 
 /// Returns the log format and `tailLines`.
@@ -185,8 +187,8 @@ impl LogFormat {
                 continue;
             }
             if self.timestamps {
-                let whole = time::format(seconds, None);
-                bytes.extend(format!("{}.{nanos:09}Z ", whole.trim_end_matches('Z')).bytes());
+                let timestamp = time::format(seconds, None);
+                bytes.extend(format!("{}.{nanos:09}Z ", timestamp.trim_end_matches('Z')).bytes());
             }
             bytes.extend(text.bytes());
         }
@@ -197,7 +199,7 @@ impl LogFormat {
 }
 
 impl LogFollower {
-    /// The lines since the last call. The stream ends with the container, or with its kubelet.
+    /// Returns the lines since the last call. The stream ends when the container or its kubelet stops.
     pub(crate) fn poll(&mut self, env: RestContext<'_>) -> StreamChunk {
         if let Some(backlog) = self.backlog.take().filter(|chunk| *chunk != StreamChunk::default())
         {
@@ -205,7 +207,7 @@ impl LogFollower {
         }
         let end = StreamChunk { bytes: Vec::new(), is_last: true };
         let runs = match container::connect(env, &self.pod) {
-            Ok(runtime) => runtime.runs_of(&self.pod),
+            Ok(runtime) => runtime.container_runs(&self.pod),
             Err(Unreachable::TimedOut) => return StreamChunk::default(),
             Err(Unreachable::MachineDown | Unreachable::KubeletDown) => return end,
         };

@@ -1,4 +1,4 @@
-//! The log of one run of a container: what its command printed, between lines about its lifecycle.
+//! Builds a container's log from its command output and lifecycle notices.
 
 use prova_engine::kernel::SimTime;
 use prova_engine::programs::shell::CommandEffect;
@@ -13,7 +13,7 @@ const OMITTED: &str = "[prova] output omitted: the log is at its size limit\n";
 /// The exit code after SIGKILL.
 const KILLED: i32 = 137;
 
-/// A line with its line feed, and the moment at which it was complete.
+/// A log line, including its newline, and the time at which it was completed.
 pub(super) type TimedLogLine = (SimTime, String);
 
 #[derive(Default)]

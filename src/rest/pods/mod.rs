@@ -2,11 +2,11 @@
 //!
 //! Invariant: a line that no container printed begins with `[prova]`.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `container` | the container that a request names, and the connection to its kubelet |
 //! | `command_inputs` | the inputs of a container's command: downward API, Services, the date |
-//! | `log` `log_lines` | the options and the stream of `log`; the lines of one run |
+//! | `log` `log_lines` | log options and streaming; log contents |
 //! | `exec` | the options of `exec`, and the programs that need the cluster |
 //! | `files` `volumes` `written_files` | `cat` and `ls`; files of API objects; files that scripts wrote |
 //! | `dns` `network` `http_clients` | name resolution and `nslookup`; connections; `wget` and `curl` |
@@ -28,18 +28,21 @@ use prova_protocol::message::Response;
 
 use crate::etcd_reads::EtcdReader;
 use crate::resource_routing::ResourceRoute;
-use crate::{Handled, RestContext, status_responses};
+use crate::{RequestOutcome, RestContext, status_responses};
 
 pub(crate) use log::LogFollower;
 
 /// Answers an authorized request for `pods/log` or `pods/exec`.
-pub(crate) fn handle(env: RestContext<'_>, route: &ResourceRoute) -> Result<Handled, Response> {
+pub(crate) fn handle(
+    env: RestContext<'_>,
+    route: &ResourceRoute,
+) -> Result<RequestOutcome, Response> {
     let object = EtcdReader::new(env).get(Kind::Pod, &route.key());
     let pod = object.as_ref().and_then(|object| object.as_kind::<Pod>());
     let pod = pod.ok_or_else(|| status_responses::not_found("pods", &route.name))?;
     if route.subresource == "log" {
         log::handle(env, pod, &route.query)
     } else {
-        exec::handle(env, pod, &route.query).map(Handled::Response)
+        exec::handle(env, pod, &route.query).map(RequestOutcome::Response)
     }
 }

@@ -15,9 +15,9 @@ use super::exec::ExecContext;
 use crate::api_server_reachability;
 
 pub(super) enum ConnectOutcome {
-    /// This pod answers.
+    /// The connection reached this pod.
     Answered(TargetEndpoint),
-    /// The name is not resolved.
+    /// DNS resolution failed.
     NoAddress,
     /// The connection to this address is refused.
     Refused(String),
@@ -144,7 +144,7 @@ fn deliver(
     })
 }
 
-/// Whether packets travel between the container's machine and that of a node.
+/// Whether the container's machine can reach the given node.
 pub(super) fn can_reach_node(context: &ExecContext<'_>, node: &str) -> bool {
     let cluster = context.env.sim.world();
     let machines = cluster.runtime_of(&context.pod.spec.node_name).zip(cluster.runtime_of(node));

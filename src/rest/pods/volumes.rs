@@ -1,6 +1,6 @@
 //! The files of volumes that the kubelet fills: ConfigMaps, Secrets and the downward API.
 //!
-//! Simplified: files of the downward API change at once, and not at the pod's next sync.
+//! Simplified: downward API files are updated immediately, not at the pod's next sync.
 
 use prova_engine::api::pod_volumes::VolumeMount;
 use prova_engine::api::{Container, Kind, Labels, Object, ObjectKey};
@@ -28,7 +28,7 @@ pub(super) fn service_account(context: &ExecContext<'_>) -> Option<FileContents>
     (is_mounted != Some(false)).then(|| files.collect())
 }
 
-/// All files of a mount's volume, by their paths in it; none when they are not known.
+/// The files in a mount's volume, by relative path, or `None` if unknown.
 pub(super) fn files(
     context: &ExecContext<'_>,
     container: &Container,

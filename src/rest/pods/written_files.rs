@@ -20,7 +20,7 @@ const MAX_RUNS: usize = 16;
 
 /// The files that are known to exist, with their contents if known.
 pub(super) fn collect(context: &ExecContext<'_>) -> FileContents {
-    let runs = context.runtime.runs_of(context.pod);
+    let runs = context.runtime.container_runs(context.pod);
     if runs.len() > MAX_RUNS {
         return FileContents::new();
     }

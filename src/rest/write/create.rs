@@ -13,7 +13,7 @@ use crate::auth::service_account_jwt::unix_seconds;
 use crate::resource_routing::ResourceRoute;
 use crate::{RestContext, convert};
 
-/// `POST`, or `PUT` of a kind that allows creation on update.
+/// Handles `POST`, and `PUT` for kinds that allow create-on-update.
 pub(super) fn create(
     env: RestContext<'_>,
     route: &ResourceRoute,

@@ -25,7 +25,7 @@ pub(super) struct ParsedDeleteOptions {
     pub(super) dry_run: bool,
 }
 
-/// The precondition `resourceVersion`.
+/// A `resourceVersion` precondition.
 #[derive(Debug)]
 struct ResourceVersion(String);
 
@@ -63,7 +63,7 @@ pub(super) fn delete(
         return Err(super::method_not_allowed());
     } else {
         let user = auth::authenticate(env, &request.caller)?;
-        auth::authorize(env, &user, &super::access(route, &request.method))?;
+        auth::authorize(env, &user, &super::access_attributes(route, &request.method))?;
         let objects = read::select(env, route)?;
         objects.iter().map(|object| call(object.key(), Some(("deletecollection", "")))).collect()
     };

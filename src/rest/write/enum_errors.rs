@@ -1,9 +1,8 @@
-//! The 422 for a value that an enum of the stored types cannot hold.
+//! Builds the 422 response for an unsupported enum value.
 //!
-//! The real API server decodes any string there, and refuses it in validation.
+//! The real API server decodes any string and rejects it during validation.
 //!
-//! Simplified: it is reported alone, without the object's other errors, and the type of a strategy
-//! is reported like any other field.
+//! Simplified: the object's other errors are omitted, and a strategy's type is reported like any other field.
 //! Source: kubernetes/kubernetes:pkg/apis/{core,apps,batch}/validation/validation.go.
 
 use prova_engine::wire::api::Status;
@@ -53,7 +52,7 @@ pub(super) fn unsupported_value_status(
     Some(invalid_status(&kind, name, &[cause(reason, &format!("spec{path}"), &message)]))
 }
 
-/// The path of the first of [`FIELDS`] with this value, in the order in which the decoder reads.
+/// The path of the first field in [`FIELDS`] with this value, in decoding order.
 ///
 /// Invariant: the depth of a request's JSON is limited when it is parsed or patched.
 fn find_enum_field(json: &Value, value: &str) -> Option<(String, bool)> {

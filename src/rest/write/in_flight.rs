@@ -1,4 +1,4 @@
-//! A write inside the simulation, from its submission until the API server answers.
+//! Tracks a write from its submission until the simulated API server responds.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -46,7 +46,7 @@ pub struct InFlight {
 
 /// Translates a journaled request into API calls.
 ///
-/// Errors: the answer to a request that is malformed, or whose resource is not served now.
+/// Errors: the response for a malformed request or a resource that is not currently served.
 pub fn prepare(env: RestContext<'_>, request: &Request) -> Result<PreparedWrite, CompletedWrite> {
     let env = RestContext { time_offset: 0, ..env };
     if !env.sim.world().api_servers_by_health().iter().any(|(slot, _)| is_alive(env.sim, *slot)) {
@@ -125,7 +125,7 @@ impl InFlight {
     pub fn poll(&mut self, sim: &mut Sim<Cluster>) -> Option<CompletedWrite> {
         if self.calls.is_empty() {
             let deleted = std::mem::take(&mut self.deleted);
-            return Some(self.answer(sim, RestWriteOutcome::Collection(deleted)));
+            return Some(self.complete(sim, RestWriteOutcome::Collection(deleted)));
         }
         let Some((server, id)) = self.sent.filter(|(server, _)| is_alive(sim, *server)) else {
             return Some(CompletedWrite::connection_refused());
@@ -135,7 +135,7 @@ impl InFlight {
         else {
             let message = "Timeout: request did not complete within the allotted timeout";
             let timeout = || RestWriteOutcome::Failure(Status::new(StatusReason::Timeout, message));
-            return (sim.now() >= self.deadline).then(|| self.answer(sim, timeout()));
+            return (sim.now() >= self.deadline).then(|| self.complete(sim, timeout()));
         };
         self.prepared.write.warnings.extend(warnings.iter().map(Str::to_string));
         let WriteCall { call, verb_override, .. } = self.calls.pop_front()?;
@@ -145,18 +145,18 @@ impl InFlight {
             Err(status) if is_collection && status.reason == StatusReason::NotFound => {}
             Ok(ok) => {
                 let is_dry_run = self.prepared.write.dry_run;
-                return Some(self.answer(
+                return Some(self.complete(
                     sim,
                     RestWriteOutcome::from_result(sim.world(), &call, ok, is_dry_run),
                 ));
             }
-            Err(status) => return Some(self.answer(sim, RestWriteOutcome::Failure(status))),
+            Err(status) => return Some(self.complete(sim, RestWriteOutcome::Failure(status))),
         }
         self.send(sim);
         self.poll(sim)
     }
 
-    fn answer(&self, sim: &Sim<Cluster>, outcome: RestWriteOutcome) -> CompletedWrite {
+    fn complete(&self, sim: &Sim<Cluster>, outcome: RestWriteOutcome) -> CompletedWrite {
         let PreparedWrite { route, write, .. } = &self.prepared;
         CompletedWrite::new(route.clone(), outcome, write.warnings.clone(), sim.now())
     }

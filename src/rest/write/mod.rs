@@ -4,14 +4,14 @@
 //! the journaled form. [`prepare`] and [`PreparedWrite::submit`] send that form into the simulation, both
 //! live and in replays.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `request_body` | request bodies: media types, YAML, field validation |
-//! | `enum_errors` | the refusal of an unsupported enum value |
+//! | `enum_errors` | errors for unsupported enum values |
 //! | `create` `update` `delete` | the API calls for each verb |
 //! | `subresources` | eviction, binding and token |
-//! | `in_flight` | a submitted write, until it is answered |
-//! | `response` | the HTTP response to an answered write |
+//! | `in_flight` | writes that are awaiting a response |
+//! | `response` | HTTP responses to completed writes |
 
 mod create;
 mod delete;
@@ -62,7 +62,7 @@ impl WriteCall {
     }
 }
 
-/// The request as it is journaled: with a JSON body, virtual timestamps and an explicit field manager.
+/// Converts a request to its journaled form: a JSON body, virtual timestamps and an explicit field manager.
 ///
 /// Errors: the response to a malformed or unauthenticated request. An authenticated but forbidden request
 /// still enters the simulation, where it is audited.
@@ -72,7 +72,7 @@ pub(crate) fn normalize(
     request: &Request,
 ) -> Result<Request, Response> {
     let user = auth::authenticate(env, &request.caller)?;
-    let allowed = auth::authorize(env, &user, &access(&route, &request.method));
+    let allowed = auth::authorize(env, &user, &access_attributes(&route, &request.method));
     if user.name == ANONYMOUS {
         allowed.clone()?;
     }
@@ -121,7 +121,7 @@ fn default_field_manager(user_agent: &str) -> String {
 }
 
 /// Source: kubernetes/apiserver:pkg/endpoints/request/requestinfo.go.
-fn access<'a>(route: &'a ResourceRoute, method: &str) -> AccessAttributes<'a> {
+fn access_attributes<'a>(route: &'a ResourceRoute, method: &str) -> AccessAttributes<'a> {
     let verb = match method {
         "POST" => "create",
         "PUT" => "update",
@@ -140,7 +140,7 @@ fn access<'a>(route: &'a ResourceRoute, method: &str) -> AccessAttributes<'a> {
     }
 }
 
-/// The API calls for a request with a JSON body.
+/// Translates a request with a JSON body into API calls.
 fn translate(
     env: RestContext<'_>,
     route: &ResourceRoute,

@@ -109,7 +109,7 @@ fn to_json_with_nulls(node: &SyntaxNode) -> Value {
     node.json()
 }
 
-/// Makes the body agree with the URL: its version, kind, namespace and name.
+/// Checks the body's version, kind, namespace and name against the URL, and fills in missing ones.
 ///
 /// Errors: the body is not a JSON object or conflicts with the URL.
 pub(super) fn match_url(route: &ResourceRoute, json: &mut Value) -> Result<(), Status> {
@@ -155,7 +155,7 @@ pub(super) fn match_url(route: &ResourceRoute, json: &mut Value) -> Result<(), S
     Ok(())
 }
 
-/// Removes unknown fields as the query's `fieldValidation` says, and returns the warnings.
+/// Removes unknown fields according to `fieldValidation`, and returns the warnings.
 ///
 /// Errors: the decoder's message for a field of the wrong type, or an unknown one under `Strict`.
 pub(super) fn validate_fields(
@@ -182,7 +182,7 @@ pub(super) fn decode_error_message(route: &ResourceRoute, reason: &str) -> Strin
     format!("{kind} in version {version:?} cannot be handled as a {kind}: {reason}")
 }
 
-/// The object in its stored form.
+/// Converts JSON to the stored object type.
 ///
 /// Errors: a value that the kind's type cannot hold.
 pub(super) fn to_object(route: &ResourceRoute, mut json: Value) -> Result<Object, Status> {

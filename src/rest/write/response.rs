@@ -55,7 +55,7 @@ pub struct CompletedWrite(WriteCompletion);
 
 #[derive(Clone, Debug)]
 enum WriteCompletion {
-    /// No API server was running, or it died before it answered.
+    /// No API server was running, or it crashed before responding.
     ConnectionRefused,
     /// The request never reached an API server.
     Malformed(Response),

@@ -74,10 +74,11 @@ pub(super) fn update(
     let workload = current.as_ref().filter(|_| subresource.is_empty());
     let revisions = workload.map(|workload| revisions(env, workload)).unwrap_or_default();
     let update = Update { route: route.clone(), change, revisions };
-    // A caller who may not update learns nothing about the object: the API server refuses the update.
+    // An unauthorized caller must not learn whether the object exists, so let the API server reject the
+    // update.
     let may_create = || {
         let user = auth::authenticate(env, &request.caller);
-        let access = super::access(route, &request.method);
+        let access = super::access_attributes(route, &request.method);
         user.is_ok_and(|user| auth::authorize(env, &user, &access).is_ok())
     };
     if current.is_none() && subresource.is_empty() && may_create() {
@@ -261,7 +262,7 @@ impl Update {
         Ok((self.reset_fields(live, desired), warnings))
     }
 
-    /// A write to the status changes only the status, and any other write leaves it alone.
+    /// A status write changes only the status, and any other write preserves it.
     fn reset_fields(&self, live: &Value, mut desired: Value) -> Value {
         if matches!(self.route.subresource.as_str(), "status" | "approval") {
             let mut result = live.clone();
@@ -352,7 +353,7 @@ impl Update {
     }
 }
 
-/// The deepest nesting that a patch may build. serde_json reads no deeper JSON either.
+/// The nesting limit for a patched object. serde_json also limits nesting when parsing.
 const MAX_DEPTH: usize = 100;
 
 /// Applies a JSON patch; none when an operation fails, or when the object would grow without bound.
@@ -390,7 +391,7 @@ fn copy_field(into: &mut Value, from: &Value, field: &str) {
     };
 }
 
-/// A write that would change only the times in `managedFields` changes nothing.
+/// Strips the `managedFields` timestamps, so that a write that changes only those is a no-op.
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/fieldmanager/equality.go.
 fn without_manager_times(mut object: Value) -> Value {
     let entries = object.pointer_mut("/metadata/managedFields").and_then(Value::as_array_mut);

@@ -17,7 +17,7 @@ pub struct UserAction {
     pub words: String,
     /// The parsed action.
     pub action: Action,
-    /// The objects of an `apply`; empty for all others.
+    /// The objects of an `apply`; empty for other actions.
     pub objects: Vec<Object>,
 }
 
@@ -31,7 +31,7 @@ impl UserAction {
 /// An action and the moment at which it takes effect.
 type TimedAction = (SimTime, Arc<UserAction>);
 
-/// All actions of a run, in the order in which they were done.
+/// All user actions of a run, in the order they were added.
 ///
 /// This can differ from time order, because the user can rewind and then act.
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,7 @@
 //! The API clients of a timeline: their requests, watches and journaled writes, without a socket.
 
 use prova_protocol::message::{Request, Response};
-use prova_rest::{Handled, ResponseStream};
+use prova_rest::{RequestOutcome, ResponseStream};
 
 use crate::kernel::{OrderedMap, Span};
 use crate::scenario::steps::Action;
@@ -12,12 +12,12 @@ use super::timeline::Timeline;
 
 /// During playback, the clock skips ahead by at most this much to answer a write immediately. Slower writes
 /// complete in playback time.
-const WRITE_LEAD: Span = Span::millis(100);
+const MAX_WRITE_ADVANCE: Span = Span::millis(100);
 
 /// Data that is ready to be sent to an API client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientOutput {
-    /// A whole response.
+    /// A complete response.
     Response(Response),
     /// The head of a streamed response.
     Head(Response),
@@ -33,9 +33,9 @@ pub enum ClientOutput {
 #[derive(Debug, Default)]
 pub struct Clients {
     time_offset: i64,
-    /// Requests that are new or hang, oldest first.
+    /// New and blocked requests, oldest first.
     queued: Vec<(u64, Request)>,
-    /// Writes in flight, with the number of their user action.
+    /// In-flight writes, each with the index of its user action.
     writes: OrderedMap<u64, usize>,
     streams: OrderedMap<u64, ResponseStream>,
     /// The cursor's step after the last poll.
@@ -45,17 +45,17 @@ pub struct Clients {
 }
 
 impl Clients {
-    /// Sets the seconds that are added to every timestamp on its way to a client.
+    /// Sets the offset added to every timestamp in a response.
     pub const fn set_time_offset(&mut self, seconds: i64) {
         self.time_offset = seconds;
     }
 
-    /// Queues a request under a number of the caller's choice.
+    /// Queues a request with a caller-assigned ID.
     pub fn accept(&mut self, id: u64, request: Request) {
         self.queued.push((id, request));
     }
 
-    /// Forgets a request or a stream. A write that was sent still happens.
+    /// Cancels a request or stream. A write that was already sent still takes effect.
     pub fn cancel(&mut self, id: u64) {
         self.queued.retain(|(queued, _)| *queued != id);
         self.writes.remove(&id);
@@ -80,47 +80,49 @@ impl Clients {
         }
         for (id, request) in std::mem::take(&mut self.queued) {
             match prova_rest::handle(timeline.run().rest_env(self.time_offset), &request) {
-                Handled::Response(response) => outputs.push((id, ClientOutput::Response(response))),
-                Handled::Refused => outputs.push((id, ClientOutput::Refused)),
-                Handled::Hangs => self.queued.push((id, request)),
-                Handled::ResponseStream(head, stream) => {
+                RequestOutcome::Response(response) => {
+                    outputs.push((id, ClientOutput::Response(response)))
+                }
+                RequestOutcome::Refused => outputs.push((id, ClientOutput::Refused)),
+                RequestOutcome::Hangs => self.queued.push((id, request)),
+                RequestOutcome::ResponseStream(head, stream) => {
                     outputs.push((id, ClientOutput::Head(head)));
                     self.streams.insert(id, stream);
                 }
-                Handled::Write(_) if timeline.run().is_over() => {
+                RequestOutcome::Write(_) if timeline.run().is_over() => {
                     let message = "the run has ended; go back in time, or give it a later end";
                     let ended = Response::failure(503, "ServiceUnavailable", message);
                     outputs.push((id, ClientOutput::Response(ended)));
                 }
-                Handled::Write(write) => {
+                RequestOutcome::Write(write) => {
                     let action = self.write(timeline, &write, is_paused);
                     self.writes.insert(id, action);
-                    self.answer_writes(timeline, &mut outputs);
+                    self.poll_writes(timeline, &mut outputs);
                 }
             }
         }
-        self.answer_writes(timeline, &mut outputs);
-        self.feed_streams(timeline, &mut outputs);
+        self.poll_writes(timeline, &mut outputs);
+        self.poll_streams(timeline, &mut outputs);
         self.step = timeline.cursor().step;
         outputs
     }
 
-    /// Journals a write and plays until it is answered; returns the number of its user action.
+    /// Journals a write and runs until it completes. Returns the index of its user action.
     fn write(&mut self, timeline: &mut Timeline, request: &Request, is_paused: bool) -> usize {
         self.branches.extend(timeline.drop_later_actions());
         let step = SendRequest::of(request);
         let (action, words) = (timeline.actions().len(), step.written());
         timeline.act(UserAction::new(Action::Request(step), words));
         let end = timeline.end();
-        let until = if is_paused { end } else { end.min(timeline.run().now() + WRITE_LEAD) };
-        while timeline.run().answer(action).is_none() && timeline.step_to(until) {}
+        let until = if is_paused { end } else { end.min(timeline.run().now() + MAX_WRITE_ADVANCE) };
+        while timeline.run().response_for(action).is_none() && timeline.step_to(until) {}
         action
     }
 
-    fn answer_writes(&mut self, timeline: &Timeline, outputs: &mut Vec<(u64, ClientOutput)>) {
+    fn poll_writes(&mut self, timeline: &Timeline, outputs: &mut Vec<(u64, ClientOutput)>) {
         let run = timeline.run();
         self.writes.retain(|id, action| {
-            let answer = run.answer(*action).map(|answer| answer.response(self.time_offset));
+            let answer = run.response_for(*action).map(|answer| answer.response(self.time_offset));
             let is_answered = answer.is_some() || run.is_over();
             if is_answered {
                 outputs.push((
@@ -132,7 +134,7 @@ impl Clients {
         });
     }
 
-    fn feed_streams(&mut self, timeline: &Timeline, outputs: &mut Vec<(u64, ClientOutput)>) {
+    fn poll_streams(&mut self, timeline: &Timeline, outputs: &mut Vec<(u64, ClientOutput)>) {
         let env = timeline.run().rest_env(self.time_offset);
         self.streams.retain(|id, stream| {
             let chunk = stream.poll(env);

@@ -1,4 +1,4 @@
-//! A user action in the past, which starts a branch as a client's write does.
+//! Starts a new branch when the user acts after a rewind, as a client write does.
 
 use super::action_journal::UserAction;
 use super::timeline::Timeline;

@@ -9,14 +9,14 @@ use super::run::Run;
 const SPACING: u64 = 10_000;
 
 /// Above this count, every second checkpoint is dropped and the spacing doubles.
-const CHECKPOINTS_MAX: usize = 48;
+const MAX_CHECKPOINTS: usize = 48;
 
 /// A checkpoint of thousands of nodes takes hundreds of megabytes, so large clusters keep only a few, and
 /// rewinding takes seconds.
 const SPACING_LARGE: u64 = 2_000_000;
-const CHECKPOINTS_MAX_LARGE: usize = 4;
+const MAX_CHECKPOINTS_LARGE: usize = 4;
 
-/// Checkpoints in the order of steps; a clone shares them.
+/// Checkpoints in step order, shared between clones.
 #[derive(Clone, Debug)]
 pub(super) struct Checkpoints {
     spacing: u64,
@@ -29,11 +29,11 @@ impl Checkpoints {
     pub(super) fn new(initial: Run) -> Self {
         let large = initial.is_large();
         let (spacing, max_count) =
-            if large { (SPACING_LARGE, CHECKPOINTS_MAX_LARGE) } else { (SPACING, CHECKPOINTS_MAX) };
+            if large { (SPACING_LARGE, MAX_CHECKPOINTS_LARGE) } else { (SPACING, MAX_CHECKPOINTS) };
         Checkpoints { spacing, max_count, first: Arc::new(initial), later: Vec::new() }
     }
 
-    /// The beginning of the run.
+    /// The initial checkpoint.
     pub(super) fn first(&self) -> &Run {
         &self.first
     }
@@ -42,7 +42,7 @@ impl Checkpoints {
         self.later.len() + 1
     }
 
-    /// Takes a checkpoint when the last one is far enough behind.
+    /// Takes a checkpoint if enough steps have passed since the last one.
     pub(super) fn take_if_due(&mut self, run: &Run) {
         let last = self.later.last().unwrap_or(&self.first).steps();
         if run.steps() < last + self.spacing {
@@ -70,7 +70,7 @@ impl Checkpoints {
     }
 
     /// Drops the checkpoints after `step`, except the initial one.
-    pub(super) fn forget_after(&mut self, step: u64) {
+    pub(super) fn truncate_after(&mut self, step: u64) {
         let keep = self.later.partition_point(|run| run.steps() <= step);
         let dropped = self.later.split_off(keep);
         if self.first.is_large() {

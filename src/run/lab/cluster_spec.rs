@@ -85,7 +85,7 @@ fn group_spec(plan: &GroupPlan) -> GroupSpec {
     }
 }
 
-/// Whether a machine is off when the run begins: then it joins the cluster when it is switched on.
+/// Whether a machine starts powered off and joins the cluster when powered on.
 fn joins_later(plan: &Plan, name: &str) -> bool {
     let mut first = plan.steps.iter().take_while(|step| step.at == SimTime::ZERO);
     first.any(|step| {

@@ -17,7 +17,7 @@ pub const CHECKPOINT_EVERY: Span = Span::secs(10);
 pub struct Checkpoint {
     /// The time in nanoseconds.
     pub t_ns: u64,
-    /// Deliveries so far.
+    /// The number of events delivered so far.
     pub delivered: u64,
     /// The digest.
     pub digest: String,
@@ -29,7 +29,7 @@ pub struct Checkpoint {
 pub struct DigestRecording {
     /// The format version.
     pub v: u32,
-    /// The files that were run: names as given.
+    /// The input file names, as specified.
     pub files: Vec<String>,
     /// The seed.
     pub seed: u64,
@@ -103,14 +103,14 @@ pub fn first_difference(recorded: &[Checkpoint], found: &[Checkpoint]) -> Option
 mod tests {
     use super::*;
 
-    fn mark(t_ns: u64, digest: &str) -> Checkpoint {
+    fn new_checkpoint(t_ns: u64, digest: &str) -> Checkpoint {
         Checkpoint { t_ns, delivered: t_ns, digest: digest.into() }
     }
 
     #[test]
     fn the_first_difference_is_found() {
-        let left = [mark(1, "a"), mark(2, "b"), mark(3, "c")];
-        let right = [mark(1, "a"), mark(2, "x"), mark(3, "y")];
+        let left = [new_checkpoint(1, "a"), new_checkpoint(2, "b"), new_checkpoint(3, "c")];
+        let right = [new_checkpoint(1, "a"), new_checkpoint(2, "x"), new_checkpoint(3, "y")];
         let found = first_difference(&left, &right).map(|found| (found.after_ns, found.at_ns));
         assert_eq!(found, Some((1, 2)));
         assert_eq!(first_difference(&left, &left), None);

@@ -1,4 +1,4 @@
-//! etcd's safety properties in a run: when they are checked, and what a broken one means for the verdict.
+//! Decides when etcd's safety properties are checked, and how violations affect the verdict.
 
 use crate::kernel::{SimTime, Span};
 use crate::observe::{
@@ -12,17 +12,17 @@ use crate::texts::etcd_properties::ViolationDetail;
 use crate::texts::{Key as _, Lang};
 use crate::wire::etcd_properties::Property;
 
-use super::predicate_evaluation::{Evaluation, event_seen};
+use super::predicate_evaluation::{Evaluation, event_result};
 use super::run::Run;
 use super::verdict::{VerdictCause, VerdictStatus};
 
-/// How steady etcd's leadership was during a part of a run.
+/// etcd leadership statistics for part of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LeaderStability {
-    /// Terms in which a member campaigned. Pre-votes do not count.
+    /// The number of terms with a candidate, excluding pre-votes.
     pub campaigns: usize,
-    /// Elections that were won.
+    /// The number of successful elections.
     pub elections: usize,
     /// The time without a leader, after the first election of the run.
     pub leaderless: Span,
@@ -33,7 +33,7 @@ impl Run {
         self.seen()?.etcd_checks()
     }
 
-    /// The properties of etcd that broke so far, in order.
+    /// The etcd property violations so far, in order.
     pub fn broken_properties(&self) -> &[BrokenProperty] {
         self.etcd_checks().map_or(&[], EtcdChecks::violations)
     }
@@ -43,7 +43,7 @@ impl Run {
         self.etcd_checks().into_iter().flat_map(EtcdChecks::reached_situations).collect()
     }
 
-    /// How steady etcd's leadership was since a moment; none if etcd's properties are not checked.
+    /// Leadership statistics since `from`, or `None` if the etcd checks are disabled.
     pub fn leader_stability(&self, from: SimTime) -> Option<LeaderStability> {
         let (campaigns, elections) = self.etcd_checks()?.elections_since(from);
         let periods = self.seen()?.metrics.leaderless_until(self.now());
@@ -52,7 +52,7 @@ impl Run {
     }
 }
 
-/// Whether a plan needs the checks from its beginning. A load that a user starts later starts them, too.
+/// Whether the checks must run from the start. A load that the user starts later also enables them.
 pub(super) fn plan_needs_checks(plan: &Plan) -> bool {
     let is_about_etcd =
         |(leaf, _): (&Predicate, bool)| matches!(leaf, Predicate::Holds(_) | Predicate::Etcd(_));
@@ -62,7 +62,7 @@ pub(super) fn plan_needs_checks(plan: &Plan) -> bool {
         || leaf_predicates(plan).into_iter().any(is_about_etcd)
 }
 
-/// The setting that lets leaders answer reads without a quorum, if the plan has it without a bug.
+/// The setting that lets leaders serve reads without a quorum, if the plan enables it and injects no bug.
 pub(super) fn lease_reads(plan: &Plan) -> Option<&'static str> {
     let is_set =
         plan.cluster.settings.get("etcd.raft.read_only").is_some_and(|value| value == "lease");
@@ -81,7 +81,7 @@ fn exceeds_fault_model(action: &Action) -> bool {
     EtcdChecks::is_outside_fault_model(action.word())
 }
 
-/// Whether the scenario itself has given etcd a reason to break a property. If not, Prova has a bug.
+/// Whether the scenario can explain a property violation. If not, a violation is a bug in Prova.
 fn is_scenario_induced(run: &Run) -> bool {
     let planned = run.plan().steps.iter().map(|step| &step.action.value);
     let typed = run.actions().iter().map(|(_, entry)| &entry.action);
@@ -92,7 +92,7 @@ fn is_scenario_induced(run: &Run) -> bool {
 fn leaf_predicates(plan: &Plan) -> Vec<(&Predicate, bool)> {
     let marks = plan.bookmarks.iter().filter_map(|mark| mark.first.as_ref());
     let mut leaves = Vec::new();
-    // A bookmark expects nothing.
+    // A bookmark has no expected result.
     let mut stack: Vec<_> = marks.map(|first| (&first.value, None)).collect();
     for expectation in &plan.expect {
         match &expectation.value {
@@ -122,7 +122,7 @@ fn leaf_predicates(plan: &Plan) -> Vec<(&Predicate, bool)> {
     leaves
 }
 
-/// The broken properties that nothing in the scenario accounts for: bugs in Prova.
+/// Property violations that the scenario does not explain, which indicate bugs in Prova.
 pub(super) fn violations(run: &Run) -> impl Iterator<Item = InvariantViolation> {
     let is_prova_bug = !run.broken_properties().is_empty() && !is_scenario_induced(run);
     let all = run
@@ -169,7 +169,7 @@ pub(super) fn evaluate_property(predicate: &Holds, observation: &Observation) ->
 }
 
 pub(super) fn evaluate_state(state: EtcdState, observation: &Observation) -> Evaluation {
-    event_seen(observation.etcd_checks().is_some_and(|checks| match state {
+    event_result(observation.etcd_checks().is_some_and(|checks| match state {
         EtcdState::Converged => checks.is_converged(),
         EtcdState::Serving => checks.is_serving(),
     }))

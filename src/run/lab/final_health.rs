@@ -1,5 +1,4 @@
-//! Finds what is down at the end of a run, which decides the verdict when there are no
-//! expectations.
+//! Finds unhealthy objects at the end of a run. They decide the verdict if there are no expectations.
 //!
 //! Every object must be healthy and stable. A crash-looping container is unhealthy even while it briefly
 //! runs; work that is still in progress at the end is not a failure.
@@ -34,7 +33,6 @@ pub use failed_commands::{CommandFailure, failed_commands};
 use object_index::FinalStateIndex;
 pub use stale_status::{ControlPlaneOutage, control_plane_outage};
 
-/// The kind and the key of an object.
 type ObjectId = (Kind, ObjectKey);
 
 /// An object counts as stuck this long after its deletion timestamp.
@@ -52,11 +50,11 @@ pub enum UnhealthyReason {
     Again(ObjectKey),
     /// This pod is reported ready, but its node or process is down.
     Unnoticed(ObjectKey),
-    /// No controller has acted on its last change.
+    /// No controller has reconciled the object's latest change.
     Unheeded,
     /// The workload has fewer ready, updated pods than desired.
     TooFew {
-        /// Pods that are ready.
+        /// The number of ready pods.
         ready: i32,
         /// The desired number of pods.
         wanted: i32,
@@ -86,7 +84,7 @@ pub enum UnhealthyReason {
     NoPort(ObjectKey, Str),
     /// The controller rejects the route or returns errors, with this status message.
     NotServed(Str),
-    /// A claim that no pod uses gets no volume.
+    /// An unused claim is not bound to a volume.
     Unbound {
         /// The latest event message for the claim.
         why: Str,
@@ -335,7 +333,7 @@ fn check_object<'m>(
     {
         return Some(UnhealthyReason::NoNode);
     }
-    let (ready, wanted) = if let Object::Deployment(deployment) = object {
+    let (ready, desired) = if let Object::Deployment(deployment) = object {
         let updated = if deployment.spec.paused {
             deployment.spec.replicas
         } else {
@@ -347,12 +345,12 @@ fn check_object<'m>(
     } else {
         object.progress().map(|progress| (progress.ready, progress.wanted))?
     };
-    if ready >= wanted {
+    if ready >= desired {
         return None;
     }
     let pods = model.pods_of(object.kind(), &object.key());
     let unhealthy = pods.into_iter().find(|pod| !pod.is_well() && !pod.is_terminal());
-    Some(unhealthy.map_or(UnhealthyReason::TooFew { ready, wanted }, |pod| {
+    Some(unhealthy.map_or(UnhealthyReason::TooFew { ready, wanted: desired }, |pod| {
         UnhealthyReason::Pod(pod.metadata.key())
     }))
 }
@@ -364,11 +362,11 @@ fn check_operator_workload(
     index: &FinalStateIndex<'_>,
 ) -> Option<UnhealthyReason> {
     let (model, operator) = (index.model, operator_container(index.operator?)?);
-    let wanted = stateful_set(object, operator)?.spec.replicas;
+    let desired = stateful_set(object, operator)?.spec.replicas;
     let set = model.get(Kind::StatefulSet, &set_of(object));
     let replicas = set.and_then(Object::replicas).unwrap_or(0);
     let ready = set.and_then(Object::progress).map_or(0, |progress| progress.ready);
-    (replicas < wanted).then_some(UnhealthyReason::TooFew { ready, wanted })
+    (replicas < desired).then_some(UnhealthyReason::TooFew { ready, wanted: desired })
 }
 
 /// Finds why an autoscaler does not scale. Missing metrics or requests may be temporary; an unscalable or

@@ -1,4 +1,4 @@
-//! Finds what is down at the end of a run without Kubernetes that has no expectations.
+//! Final health checks for runs without Kubernetes and without expectations.
 //!
 //! There are no API objects, so this inspects the machines and the clients' latest requests: containers can
 //! be running while requests still go to a stale address.
@@ -12,9 +12,9 @@ use super::run::Run;
 /// A manually started container that is down, or a client whose requests fail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum HostFailure {
-    /// These containers of a machine do not run.
+    /// Some containers on a machine are not running.
     Containers {
-        /// The machine.
+        /// The machine name.
         machine: Str,
         /// Whether the machine itself is off or frozen.
         is_off: bool,
@@ -46,12 +46,16 @@ pub fn host_failures(run: &Run) -> Vec<HostFailure> {
     containers.chain(failing_clients(run)).collect()
 }
 
-/// The clients that lose requests at the end, with Kubernetes or without.
+/// The clients that are losing requests at the end of the run, with or without Kubernetes.
 pub fn failing_clients(run: &Run) -> impl Iterator<Item = HostFailure> {
     let clients = run.seen().into_iter().flat_map(|observation| &observation.metrics.clients);
     clients.filter_map(|(name, counts)| {
-        let (lost, of) = counts.lately();
-        (lost > 0 && lost * 5 >= of).then(|| HostFailure::Client { name: name.clone(), lost, of })
+        let (lost, total) = counts.lately();
+        (lost > 0 && lost * 5 >= total).then(|| HostFailure::Client {
+            name: name.clone(),
+            lost,
+            of: total,
+        })
     })
 }
 
@@ -60,7 +64,7 @@ pub fn failing_clients(run: &Run) -> impl Iterator<Item = HostFailure> {
 pub struct HostContainers {
     /// Whether the machine is off or frozen.
     pub is_off: bool,
-    /// Containers that should run by now.
+    /// The number of containers that should be running.
     pub planned: usize,
     /// The planned containers that are not running.
     pub down: Vec<Str>,

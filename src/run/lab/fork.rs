@@ -50,8 +50,8 @@ impl Timeline {
             |run: &Run| run.steps() <= cursor.step && run.actions().len() <= first_later;
         let mut start = self.checkpoints.last_matching(is_before).clone();
         if is_before(&start) {
-            self.checkpoints.forget_after(start.steps());
-            start.take_actions(&earlier);
+            self.checkpoints.truncate_after(start.steps());
+            start.sync_actions(&earlier);
             (self.cursor, self.frontier) = (start, None);
         } else {
             // A restarted fork already has its actions in its first checkpoint.

@@ -16,11 +16,11 @@ use super::timeline::{Timeline, TimelinePosition, fact_count, position_of};
 /// The target of a seek.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SeekTarget {
-    /// A time: everything that is due then or before has happened.
+    /// The state after all events due at or before this time.
     Time(SimTime),
     /// The state after this many steps, or the end of the run if that is earlier.
     Step(u64),
-    /// The state in which this fact has just happened.
+    /// The state immediately after this fact.
     Fact(FactId),
     /// A previous cursor position.
     Back(TimelinePosition),
@@ -45,7 +45,7 @@ pub struct PredicateSearch {
     /// The cursor position when the search started.
     origin: TimelinePosition,
     started: bool,
-    held: bool,
+    was_true: bool,
     last_change: Option<u64>,
     found: Option<TimelinePosition>,
     /// The final cursor position, set once the scan is complete.
@@ -62,10 +62,10 @@ impl PredicateSearch {
         };
         self.last_change = Some(observation.changes());
         let holds_now = holds(&self.predicate, observation).0;
-        if holds_now && !self.held {
+        if holds_now && !self.was_true {
             self.found = Some(position_of(run));
         }
-        self.held = holds_now;
+        self.was_true = holds_now;
         evaluation_cost(&self.predicate, observation)
     }
 }
@@ -225,8 +225,8 @@ impl Timeline {
     /// Starts a search for the first (if `first`) or last moment at which `predicate` becomes true.
     pub fn begin_search(&self, predicate: &Predicate, first: bool) -> PredicateSearch {
         let (predicate, origin) = (predicate.clone(), self.cursor());
-        let (started, held, last_change, found, target) = (false, false, None, None, None);
-        PredicateSearch { predicate, first, origin, started, held, last_change, found, target }
+        let (started, was_true, last_change, found, target) = (false, false, None, None, None);
+        PredicateSearch { predicate, first, origin, started, was_true, last_change, found, target }
     }
 
     /// Continues a search for about `steps` steps.
@@ -263,9 +263,9 @@ impl Timeline {
     pub fn scout(&self, to: SimTime) -> TimelinePreview {
         let to = to.min(self.end());
         let is_usable = |run: &&Run| run.now() <= to;
-        let known = [self.known(), &self.cursor].into_iter().find(is_usable);
+        let candidate = [self.known(), &self.cursor].into_iter().find(is_usable);
         let checkpoint = self.checkpoints.last_matching(|run| run.now() <= to);
-        let nearest = known.filter(|known| known.steps() >= checkpoint.steps());
+        let nearest = candidate.filter(|candidate| candidate.steps() >= checkpoint.steps());
         let run = nearest.map_or_else(|| self.with_actions(checkpoint.clone()), Run::clone);
         TimelinePreview { run, to }
     }

@@ -1,8 +1,8 @@
 //! Evaluates expectations over time.
 //!
-//! An expectation is evaluated when its window opens, whenever something that it reads has changed, and
-//! when its window closes. An index from topics to predicates finds the readers of a change, so the cost
-//! follows the changes that matter and not the number of expectations.
+//! An expectation is evaluated when its window opens, when its inputs change, and when its window closes. An
+//! index maps topics to the predicates that depend on them, so the cost scales with relevant changes, not
+//! with the number of expectations.
 
 mod cached_predicate;
 mod expectation_state;
@@ -60,7 +60,7 @@ struct DependencyIndex {
     edges: Vec<(SimTime, WindowEdge, usize)>,
 }
 
-/// Watches all expectations of a run.
+/// Evaluates all expectations of a run.
 #[derive(Clone, Debug)]
 pub struct ExpectationEvaluator {
     cases: Vec<ExpectationState>,
@@ -68,7 +68,7 @@ pub struct ExpectationEvaluator {
     /// The number of window boundaries already processed.
     edges_passed: usize,
     next_edge: SimTime,
-    /// How far the journal was read.
+    /// The read position in the journal.
     position: usize,
     evaluations: u64,
 }
@@ -177,7 +177,7 @@ impl ExpectationEvaluator {
         }
     }
 
-    /// Opens and closes the windows that are due before anything happens at `next`.
+    /// Processes the window boundaries due before the events at `next`.
     #[inline]
     pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) {
         while self.next_edge <= next {
@@ -202,7 +202,7 @@ impl ExpectationEvaluator {
         self.cases.get(number).is_some_and(ExpectationState::has_held)
     }
 
-    /// How often an expectation was evaluated so far.
+    /// The number of expectation evaluations so far.
     pub(super) fn evaluations(&self) -> u64 {
         self.evaluations
     }

@@ -1,4 +1,4 @@
-//! One command line of the built-in kubectl, as a client of a timeline.
+//! Runs one built-in kubectl command against a timeline.
 
 use std::collections::VecDeque;
 
@@ -11,19 +11,19 @@ use crate::kernel::{SimTime, Span};
 use super::api_clients::{ClientOutput, Clients};
 use super::timeline::Timeline;
 
-/// How long a request may hang. Source: kubernetes/apiserver:pkg/server/config.go `RequestTimeout`.
+/// The request timeout. Source: kubernetes/apiserver:pkg/server/config.go `RequestTimeout`.
 pub(super) const REQUEST_TIMEOUT: Span = Span::secs(60);
 
-/// What a command needs from its front end.
+/// The result of polling a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KubectlProgress {
-    /// Virtual time must pass.
-    Waits,
-    /// The manifests in a file or folder; `-` is the standard input.
+    /// Waiting for virtual time to advance.
+    Waiting,
+    /// Needs the manifests in this file or directory; `-` is standard input.
     NeedsManifests(String),
-    /// The contents of a file.
+    /// Needs the contents of this file.
     NeedsFile(String),
-    /// This text, after the user has edited it.
+    /// Needs the user to edit this text.
     NeedsEdit(String),
     /// The command exited with this code.
     Exited(i32),
@@ -55,7 +55,7 @@ enum SessionState {
 }
 
 impl KubectlSession {
-    /// A command with these arguments.
+    /// Creates a session from command-line arguments.
     ///
     /// Errors: kubectl's usage error.
     pub fn new(args: &[String]) -> Result<KubectlSession, String> {
@@ -77,7 +77,7 @@ impl KubectlSession {
             if let SessionState::Blocked(progress) = &self.state {
                 return progress.clone();
             }
-            let Some(answer) = self.poll_answer(timeline) else { return KubectlProgress::Waits };
+            let Some(answer) = self.poll_reply(timeline) else { return KubectlProgress::Waiting };
             let now = timeline.run().now();
             let step = self.invocation.resume(unix_nanos(now), answer);
             self.stdout.push_str(&step.stdout);
@@ -113,7 +113,7 @@ impl KubectlSession {
             SessionState::Blocked(
                 KubectlProgress::NeedsManifests(_) | KubectlProgress::NeedsEdit(_),
             ) => files.and_then(parse_documents),
-            SessionState::Blocked(KubectlProgress::Waits | KubectlProgress::Exited(_))
+            SessionState::Blocked(KubectlProgress::Waiting | KubectlProgress::Exited(_))
             | SessionState::Ready(_)
             | SessionState::Sent(_)
             | SessionState::Reading(_)
@@ -138,7 +138,7 @@ impl KubectlSession {
         SessionState::Sent(now + REQUEST_TIMEOUT)
     }
 
-    fn poll_answer(&mut self, timeline: &mut Timeline) -> Option<IoReply> {
+    fn poll_reply(&mut self, timeline: &mut Timeline) -> Option<IoReply> {
         for (_, output) in self.clients.poll(timeline, true) {
             match output {
                 ClientOutput::Response(response) | ClientOutput::Head(response) => {

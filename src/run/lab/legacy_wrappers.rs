@@ -22,7 +22,7 @@ pub struct Entry {
     pub words: String,
 }
 
-/// A copy of [`Timeline::actions`], in the order of time.
+/// A copy of [`Timeline::actions`], sorted by time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Journal {
     entries: Vec<Entry>,

@@ -5,8 +5,8 @@
 //! Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects" (1990);
 //! etcd-io/etcd:tests/robustness/validate checks the same property.
 //!
-//! Simplified: one key, which only `etcdctl` writes. Of a transaction only the writes count, and a key
-//! with a lease may vanish at any later time.
+//! Simplified: checks one key, written only by `etcdctl`. Only the writes of a transaction count, and a
+//! leased key may expire at any later time.
 
 mod search;
 
@@ -22,13 +22,13 @@ struct KeyOperation<'h> {
     /// The value written or read. `None` means that the key does not exist.
     value: Option<&'h str>,
     began: u64,
-    /// None for a write that failed or still waits: it may take effect at any later time, or never.
+    /// `None` for a failed or pending write, which may take effect at any later time, or never.
     ended: Option<u64>,
 }
 
 /// Whether the key's history is linearizable and, if not, the first impossible read.
 ///
-/// A history without an answered read is linearizable: nothing contradicts any order.
+/// A history with no completed read is trivially linearizable.
 pub(super) fn check_linearizable<'h>(
     spec: &Linearizable,
     history: impl Iterator<Item = (&'h EtcdctlOperation, &'h EtcdRequest)>,
@@ -81,7 +81,7 @@ fn add_calls<'h>(
             ..deletion
         }));
     } else if let EtcdRequest::Txn(txn) = request {
-        // Without an answer, either branch may have run.
+        // Without a response, either branch may have run.
         let may_have_run = |word: &str| answer.is_none_or(|(_, text)| text.starts_with(word));
         let branches = [("SUCCESS", &txn.success), ("FAILURE", &txn.failure)];
         for op in
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn a_read_of_a_prefix_is_a_read_of_the_key() {
+    fn prefix_read_counts_as_a_key_read() {
         let (first, second) = (("put k 1", 1, 2, "OK"), ("put k 2", 3, 4, "OK"));
         assert!(is_linearizable(&[first, second, ("get k --prefix", 5, 6, "k  2; kk  1")]));
         assert!(!is_linearizable(&[first, second, ("get k --prefix", 5, 6, "k  1; kk  2")]));
@@ -189,11 +189,11 @@ mod tests {
     }
 
     #[test]
-    fn a_value_may_be_quoted_and_a_key_with_a_lease_may_vanish_once() {
+    fn quoted_values_parse_and_leased_key_expires_once() {
         assert!(is_linearizable(&[("put k 'a; b'", 1, 2, "OK"), ("get k", 3, 4, "k  a; b")]));
-        let (leased, gone) = (("put k 1 --lease=$lease", 1, 2, "OK"), ("get k", 3, 4, "0 keys"));
-        assert!(is_linearizable(&[leased, gone]));
-        assert!(!is_linearizable(&[leased, gone, ("get k", 5, 6, "k  1")]));
+        let (leased, missing) = (("put k 1 --lease=$lease", 1, 2, "OK"), ("get k", 3, 4, "0 keys"));
+        assert!(is_linearizable(&[leased, missing]));
+        assert!(!is_linearizable(&[leased, missing, ("get k", 5, 6, "k  1")]));
     }
 
     #[test]

@@ -1,29 +1,29 @@
-//! Runs as values: starting, stepping, judging, recording, replaying and sweeping over seeds.
+//! Simulation runs: stepping, verdicts, recording, replay and seed sweeps.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `cluster_spec` | from a checked plan to a cluster's specification |
-//! | `run` | one run: the plan's agenda against the kernel's queue |
-//! | `judge` | expectations over time |
+//! | `cluster_spec` | builds a cluster specification from a validated plan |
+//! | `run` | interleaves scheduled actions with the kernel's events |
+//! | `judge` | evaluates expectations over time |
 //! | `guarantees` | the checkers of Kubernetes' own guarantees |
 //! | `verdict` | passed, failed or inconclusive, with reasons and assumptions |
 //! | `unfinished_drains` | drains that have not finished |
-//! | `final_health` `final_health_without_kubernetes` | what is down at the end, where nobody wrote expectations; the same without Kubernetes |
-//! | `predicate_evaluation` `linearizability_check` | whether something holds now; whether etcd's answers fit into one order |
-//! | `etcd_properties` | when etcd's safety properties are checked, and what a broken one means |
-//! | `digest_recording` | what a recording holds, and comparing two runs |
-//! | `sweep_measurements` | quantities of a finished run, by name |
-//! | `timeline` `checkpoints` | a run with its past and future; its checkpoints |
+//! | `final_health` `final_health_without_kubernetes` | final health checks for runs without expectations |
+//! | `predicate_evaluation` `linearizability_check` | predicate evaluation; linearizability of etcd histories |
+//! | `etcd_properties` | etcd's safety properties and their effect on the verdict |
+//! | `digest_recording` | digest recordings and divergence detection |
+//! | `sweep_measurements` | named measurements of a finished run |
+//! | `timeline` `checkpoints` | seekable runs and their checkpoints |
 //! | `incremental_seek` | incremental seeking, searching, and inspection of another point in time |
 //! | `fork` `branch_on_past_action` `action_journal` | forks; user actions outside the plan |
 //! | `state_diff` `predicate_across_seeds` | comparison of two states; one predicate over many seeds |
 //! | `sweep` `parallel_map` | many seeds on all cores, same result for any number of threads |
 //! | `legacy_wrappers` | names from before 0.1.0 |
 //! | `api_clients` `kubectl_session` | API clients of a timeline; the built-in kubectl as one of them |
-//! | `shrink` | the fewest steps with which a seed still fails |
+//! | `shrink` | minimizes the steps of a failing run |
 //! | `operating_cost` | downtime and manual work, for expectations and comparisons |
 //!
-//! A [`Run`] is a value: a clone is a checkpoint, and stepping a clone is a what-if.
+//! Cloning a [`Run`] creates a checkpoint that can be stepped independently.
 //!
 //! Layer: 6
 //! Imports: kernel, api, programs, wire, runtime, controllers, cluster, scenario, observe, texts
@@ -89,7 +89,7 @@ pub use parallel_map::each;
 #[doc(hidden)]
 pub use parallel_map::running_seed;
 pub use predicate_across_seeds::{RunsBySeed, SeedLine};
-pub use predicate_evaluation::{can, event_matches, holds, policy_of, rule_target};
+pub use predicate_evaluation::{check_access, event_matches, holds, policy_of, rule_target};
 pub use run::{Run, RunOptions, RunReport};
 pub use shrink::shrink;
 pub use state_diff::{

@@ -16,15 +16,15 @@ const _: () = assert!(APPLY_AT.as_nanos() == SET_UP_AT.as_nanos());
 pub struct OperatingCost {
     /// The total downtime of the shop.
     pub downtime: Span,
-    /// Orders that were placed and lost.
+    /// The number of lost orders.
     pub lost: u64,
-    /// Orders that were served.
+    /// The number of successful orders.
     pub served: u64,
     /// The number of manual commands after setup.
     pub actions: u64,
     /// The number of manual setup commands.
     pub set_up: u64,
-    /// Databases that hold orders.
+    /// The number of databases that contain orders.
     pub databases: u64,
     /// The number of orders in the largest database.
     pub most: u64,

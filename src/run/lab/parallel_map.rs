@@ -6,12 +6,12 @@
 use std::cell::Cell;
 
 thread_local! {
-    /// Only read to report a panic: no run depends on it.
+    /// Used only in panic reports; it never affects a run.
     static SEED: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
-/// The seed of a sweep that this thread is running, for a panic hook: a release build does not
-/// unwind, so no caller could add the seed afterwards.
+/// The seed that this thread is running, for the panic hook. Release builds do not unwind, so callers cannot
+/// add it afterwards.
 #[doc(hidden)]
 pub fn running_seed() -> Option<u64> {
     SEED.get()

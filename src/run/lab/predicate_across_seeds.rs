@@ -15,7 +15,7 @@ use super::parallel_map::{each, thread_count};
 use super::predicate_evaluation::holds;
 use super::run::{Run, RunOptions};
 
-/// When a predicate held in one run.
+/// The intervals during which a predicate held for one seed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SeedLine {
     /// The seed.
@@ -56,13 +56,13 @@ impl RunsBySeed {
     /// Advances each active run by at most `steps` steps. Once all have finished, returns the results in seed
     /// order, regardless of thread count.
     ///
-    /// Errors: the plan's cluster cannot be built (a checked plan's can).
+    /// Errors: the cluster cannot be built, which never happens for a validated plan.
     pub fn go_on(&mut self, steps: u64) -> Result<Option<Vec<SeedLine>>, BuildError> {
         let free_threads = thread_count().saturating_sub(self.running.len());
         for seed in self.waiting.drain(..free_threads.min(self.waiting.len())) {
             let options = RunOptions { seed: Some(seed), observe: true };
             let mut run = Run::new(self.plan.clone(), options)?;
-            run.take_actions(&self.actions);
+            run.sync_actions(&self.actions);
             let line = SeedLine { seed, held: Vec::new() };
             self.running.push(SeedRun {
                 run,

@@ -1,6 +1,7 @@
-//! Evaluates a predicate on the present state.
+//! Evaluates a predicate against the current state.
 //!
-//! A name pattern (`replicaset/web-*`) needs at least one match, and every match must fit.
+//! A name pattern (`replicaset/web-*`) must match at least one object, and all matches must satisfy the
+//! predicate.
 
 pub(super) mod incremental_counts;
 pub(super) mod short_labels;
@@ -31,10 +32,10 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
     match predicate {
         Predicate::Ready(spec) => check_replicas(spec, model, false),
         Predicate::Available(spec) => check_replicas(spec, model, true),
-        Predicate::RolledOut(spec) => every_match(&spec.of.value, model, check_rolled_out),
+        Predicate::RolledOut(spec) => check_all_matches(&spec.of.value, model, check_rolled_out),
         Predicate::Pods(spec) => check_pods(spec, model),
         Predicate::Condition(spec) => {
-            every_match(&spec.of.value, model, |object| check_condition(spec, object))
+            check_all_matches(&spec.of.value, model, |object| check_condition(spec, object))
         }
         Predicate::Exists(spec) => {
             let found = matching_objects(&spec.of.value, model).next().is_some();
@@ -56,19 +57,19 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
             let cordoned = get_node(&name.value, model).is_some_and(|node| node.spec.unschedulable);
             (cordoned, format!("unschedulable={cordoned}"))
         }
-        Predicate::Can(spec) => can(spec, model),
+        Predicate::Can(spec) => check_access(spec, model),
         Predicate::WhoCan(spec) => who_can(spec, model),
         Predicate::Event(filter) => {
             let fits = |event: &crate::api::Event| event_matches(filter, event);
             // Expired Events still count.
-            let written = observation.metrics.event_beyond(0, (SimTime::ZERO, SimTime::MAX), fits);
-            event_seen(written.is_some() || model.of::<crate::api::Event>().any(fits))
+            let event = observation.metrics.event_beyond(0, (SimTime::ZERO, SimTime::MAX), fits);
+            event_result(event.is_some() || model.of::<crate::api::Event>().any(fits))
         }
         Predicate::Field(spec) => {
-            every_match(&spec.of.value, model, |object| check_field(spec, object))
+            check_all_matches(&spec.of.value, model, |object| check_field(spec, object))
         }
         Predicate::Data(spec) => check_file_data(spec, observation),
-        Predicate::Answer(spec) => check_answer(spec, observation),
+        Predicate::Answer(spec) => check_command_output(spec, observation),
         Predicate::Linearizable(spec) => {
             super::linearizability_check::check_linearizable(spec, observation.history.requests())
         }
@@ -81,15 +82,15 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
     }
 }
 
-/// Evaluates `all`, `any` and `not`, and names the parts that decide. `leaf` is called once for every
-/// other predicate, from left to right.
+/// Evaluates `all`, `any` and `not`, and reports the operands that determine the result. `leaf` is called
+/// once per leaf predicate, from left to right.
 pub(super) fn combine(
     predicate: &Predicate,
     leaf: &mut dyn FnMut(&Predicate) -> Evaluation,
 ) -> Evaluation {
     if let Predicate::Not(part) = predicate {
-        let (held, text) = combine(part, leaf);
-        return (!held, text);
+        let (is_met, text) = combine(part, leaf);
+        return (!is_met, text);
     }
     let (Predicate::All(parts) | Predicate::Any(parts)) = predicate else { return leaf(predicate) };
     let results: Vec<Evaluation> = parts.iter().map(|part| combine(part, leaf)).collect();
@@ -98,7 +99,7 @@ pub(super) fn combine(
         None => text.clone(),
     };
     let is_any = matches!(predicate, Predicate::Any(_));
-    match parts.iter().zip(&results).find(|(_, (held, _))| *held == is_any) {
+    match parts.iter().zip(&results).find(|(_, (is_met, _))| *is_met == is_any) {
         Some(deciding) => (is_any, named(deciding)),
         None if is_any => {
             (false, parts.iter().zip(&results).map(named).collect::<Vec<_>>().join("; "))
@@ -108,21 +109,21 @@ pub(super) fn combine(
 }
 
 /// The result of an `event` predicate.
-pub(super) fn event_seen(found: bool) -> Evaluation {
+pub(super) fn event_result(found: bool) -> Evaluation {
     (found, if found { "seen".into() } else { "not seen".into() })
 }
 
 /// Evaluates `check` on every matching object. The first failure decides.
-fn every_match(
+fn check_all_matches(
     target: &ObjectRef,
     model: &CommittedState,
     check: impl Fn(&Object) -> Evaluation,
 ) -> Evaluation {
     let mut results = matching_objects(target, model).map(|object| (object, check(object)));
     let Some(first) = results.next() else { return (false, "missing".into()) };
-    let (object, (held, text)) =
-        if first.1.0 { results.find(|(_, (held, _))| !held).unwrap_or(first) } else { first };
-    (held, if target.is_pattern() { format!("`{}`: {text}", object.meta().name) } else { text })
+    let (object, (is_met, text)) =
+        if first.1.0 { results.find(|(_, (is_met, _))| !is_met).unwrap_or(first) } else { first };
+    (is_met, if target.is_pattern() { format!("`{}`: {text}", object.meta().name) } else { text })
 }
 
 /// Whether all matching objects are encrypted in etcd (`k8s:enc:…`).
@@ -147,10 +148,10 @@ pub fn rule_target(text: &str) -> RequestTarget<'_> {
         return RequestTarget::Url(text);
     }
     let (named, subresource) = text.split_once('/').unwrap_or((text, ""));
-    let known = || Kind::ALL.into_iter().find(|kind| kind.plural() == named);
+    let find_kind = || Kind::ALL.into_iter().find(|kind| kind.plural() == named);
     let (resource, group) = match named.split_once('.') {
         Some(parts) => parts,
-        None => (named, known().map_or("", |kind| kind.group())),
+        None => (named, find_kind().map_or("", |kind| kind.group())),
     };
     RequestTarget::Resource { group, resource, subresource, name: "" }
 }
@@ -158,7 +159,7 @@ pub fn rule_target(text: &str) -> RequestTarget<'_> {
 /// Checks an RBAC permission, answering `yes` or `no` like `kubectl auth can-i`.
 ///
 /// Source of the groups: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
-pub fn can(spec: &AccessCheck, model: &CommittedState) -> (bool, String) {
+pub fn check_access(spec: &AccessCheck, model: &CommittedState) -> (bool, String) {
     const MASTERS: &str = "system:masters";
     let mut groups: Vec<Str> = spec.groups.iter().map(|group| group.as_str().into()).collect();
     if groups.iter().any(|group| group == MASTERS) {
@@ -203,14 +204,13 @@ fn who_can(spec: &WhoCan, model: &CommittedState) -> (bool, String) {
 
 /// Whether an Event matches a filter.
 pub fn event_matches(filter: &EventFilter, event: &crate::api::Event) -> bool {
-    let about = &event.involved_object;
+    let involved = &event.involved_object;
     filter.reason.as_ref().is_none_or(|reason| event.reason == reason.value)
         && filter.kind.is_none_or(|kind| kind == event.kind)
         && filter.contains.as_ref().is_none_or(|part| event.message.contains(part.as_str()))
-        && filter
-            .about
-            .as_ref()
-            .is_none_or(|target| target.value.matches(about.kind, &about.namespace, &about.name))
+        && filter.about.as_ref().is_none_or(|target| {
+            target.value.matches(involved.kind, &involved.namespace, &involved.name)
+        })
 }
 
 fn matching_objects<'a>(
@@ -326,7 +326,7 @@ fn check_pods(spec: &PodsPredicate, model: &CommittedState) -> Evaluation {
     pod_count(spec, count)
 }
 
-/// Whether a pod has the phase, the readiness and the node that are asked for.
+/// Whether a pod matches the phase, readiness and node in `spec`.
 fn pod_matches(spec: &PodsPredicate, pod: &Pod) -> bool {
     spec.phase.is_none_or(|phase| pod.status.phase == phase)
         && spec.ready.is_none_or(|ready| pod.is_ready() == ready)
@@ -381,7 +381,7 @@ fn check_condition(spec: &HasCondition, object: &Object) -> Evaluation {
     (fits, format!("{}={status} ({reason})", spec.kind))
 }
 
-/// Status and reason of a condition of a kind that is kept as JSON, such as a Gateway.
+/// The status and reason of a condition on an unstructured object, such as a Gateway.
 fn untyped_condition(kind: &str, object: &Object) -> Option<(String, String)> {
     let json = object.to_json();
     let all = json.pointer("/status/conditions")?.as_array()?;
@@ -416,7 +416,7 @@ fn check_audited(spec: &Audited, observation: &Observation) -> Evaluation {
     found.unwrap_or_else(|| (false, "no such entry".into()))
 }
 
-/// The result of an `check_audited` predicate, if this event makes it true.
+/// The result of an audit predicate, if this event satisfies it.
 pub(super) fn audit_match(spec: &Audited, event: &AuditEvent) -> Option<Evaluation> {
     let matches = |expected: &Option<String>, found: &str| {
         expected.as_ref().is_none_or(|value| value == found)
@@ -432,7 +432,10 @@ pub(super) fn audit_match(spec: &Audited, event: &AuditEvent) -> Option<Evaluati
 }
 
 /// Whether a command got the expected response. Otherwise reports its last response.
-fn check_answer(spec: &CommandOutputPredicate, observation: &Observation) -> (bool, String) {
+fn check_command_output(
+    spec: &CommandOutputPredicate,
+    observation: &Observation,
+) -> (bool, String) {
     let mut last = None;
     for (command, outcome) in observation.answers.iter() {
         if !command.starts_with(spec.to.as_str()) {
@@ -457,13 +460,13 @@ fn check_file_data(spec: &FileContentPredicate, observation: &Observation) -> (b
     let container = spec.container.as_deref();
     let mut all = pods.into_iter().filter(|pod| pod.is_ready()).map(|pod| {
         let found = observation.disks.read(&observation.model, (pod, container), &spec.path);
-        let held =
+        let is_met =
             found.is_some_and(|text| spec.is.as_ref().is_none_or(|expected| *text == expected.0));
         let text = found.map_or_else(|| "no such file".to_owned(), |text| format!("{text:?}"));
-        (held, format!("{}: {text}", pod.metadata.name))
+        (is_met, format!("{}: {text}", pod.metadata.name))
     });
     let Some(first) = all.next() else { return (false, "no ready pod".into()) };
-    if first.0 { all.find(|(held, _)| !held).unwrap_or(first) } else { first }
+    if first.0 { all.find(|(is_met, _)| !is_met).unwrap_or(first) } else { first }
 }
 
 fn check_field(spec: &FieldPredicate, object: &Object) -> Evaluation {

@@ -69,7 +69,7 @@ pub struct Run {
     entries: u32,
     active: ActiveFaults,
     observation: Option<Box<Observation>>,
-    judge: ExpectationEvaluator,
+    evaluator: ExpectationEvaluator,
     guarantees: Option<Box<Guarantees>>,
     bookmarks: OrderedMap<usize, SimTime>,
     pending_bookmarks: PendingBookmarks,
@@ -83,7 +83,7 @@ pub struct Run {
 /// The results of a run.
 #[derive(Clone, Debug)]
 pub struct RunReport {
-    /// The fingerprint.
+    /// The digest of the run.
     pub digest: Digest,
     /// The number of delivered events.
     pub delivered: u64,
@@ -95,7 +95,7 @@ pub struct RunReport {
     pub outcomes: Vec<ExpectationOutcome>,
     /// Violated invariants, which indicate bugs in Prova.
     pub violations: Vec<InvariantViolation>,
-    /// Bookmarks that were reached, by their number.
+    /// The time of each reached bookmark, by index.
     pub bookmarks: OrderedMap<usize, SimTime>,
     /// Passed, failed or inconclusive, with the reasons and assumptions.
     pub verdict: Arc<Verdict>,
@@ -111,7 +111,7 @@ impl RunReport {
 impl Run {
     /// Begins a run: builds the cluster and starts every process.
     ///
-    /// Errors: the plan's cluster cannot be built; a checked plan's can.
+    /// Errors: the cluster cannot be built, which never happens for a validated plan.
     pub fn new(plan: Arc<Plan>, options: RunOptions) -> Result<Run, BuildError> {
         let seed = options.seed.unwrap_or(plan.seed);
         let spec = build_cluster_spec(&plan);
@@ -127,13 +127,13 @@ impl Run {
         let directory = sim.world().directory().clone();
         let mut observation =
             options.observe.then(|| Box::new(Observation::new(directory, detail)));
-        let judge = ExpectationEvaluator::new(
+        let evaluator = ExpectationEvaluator::new(
             plan.expect.iter().map(|expectation| expectation.value.clone()),
         );
         let pending_bookmarks = PendingBookmarks::from_plan(&plan);
         if let Some(observation) = observation
             .as_mut()
-            .filter(|_| judge.needs_details() || pending_bookmarks.needs_details())
+            .filter(|_| evaluator.needs_details() || pending_bookmarks.needs_details())
         {
             observation.keep_details();
         }
@@ -163,7 +163,7 @@ impl Run {
             entries: 0,
             active: ActiveFaults::default(),
             observation,
-            judge,
+            evaluator,
             bookmarks: OrderedMap::new(),
             pending_bookmarks,
             requests: InFlightSteps::default(),
@@ -190,7 +190,7 @@ impl Run {
         &self.sim
     }
 
-    /// Whether the cluster is so large that only what a verdict needs is observed.
+    /// Whether the cluster is so large that only the data needed for the verdict is recorded.
     pub fn is_large(&self) -> bool {
         self.plan.cluster.nodes.len() > LARGE_CLUSTER
     }
@@ -270,17 +270,17 @@ impl Run {
     #[doc(hidden)]
     pub fn outcomes(&self) -> Vec<ExpectationOutcome> {
         let Some(observation) = self.seen() else { return Vec::new() };
-        let mut outcomes = self.judge.verdict(self.sim.now(), observation);
+        let mut outcomes = self.evaluator.verdict(self.sim.now(), observation);
         self.guarantees.iter().for_each(|guarantees| {
             guarantees.write_outcomes(&self.sim, observation, &mut outcomes)
         });
         outcomes
     }
 
-    /// How often an expectation was evaluated so far.
+    /// The number of expectation evaluations so far.
     #[doc(hidden)]
     pub fn evaluations(&self) -> u64 {
-        self.judge.evaluations()
+        self.evaluator.evaluations()
     }
 
     fn make_report(&self) -> RunReport {
@@ -312,12 +312,12 @@ impl Run {
         InvariantViolation { law: "time goes on", at: found.at, event, seen: observed }
     }
 
-    /// Steps since the beginning: agenda entries and deliveries.
+    /// The number of agenda entries and deliveries processed so far.
     pub fn steps(&self) -> u64 {
         self.steps
     }
 
-    /// Bookmarks that were reached, by their number.
+    /// The time of each reached bookmark, by index.
     pub fn bookmarks(&self) -> &OrderedMap<usize, SimTime> {
         &self.bookmarks
     }
@@ -334,12 +334,12 @@ impl Run {
     }
 
     /// Schedules the user actions that this run does not have yet.
-    pub(super) fn take_actions(&mut self, actions: &UserActions) {
-        let known = self.actions.len();
-        if actions.len() == known {
+    pub(super) fn sync_actions(&mut self, actions: &UserActions) {
+        let scheduled = self.actions.len();
+        if actions.len() == scheduled {
             return;
         }
-        for (number, at, _) in actions.since(known) {
+        for (number, at, _) in actions.since(scheduled) {
             assert!(at > self.sim.now(), "checkpoints beyond a user action are forgotten");
             self.schedule(at, AgendaEntry::Action(number));
         }
@@ -357,7 +357,7 @@ impl Run {
 
     /// Executes one step due at or before `until`. Returns `false` if there is none.
     pub(super) fn step_until(&mut self, until: SimTime) -> bool {
-        let moved = self.one_step(until);
+        let moved = self.step_once(until);
         if moved {
             if !self.requests.is_idle() {
                 self.advance_requests();
@@ -368,7 +368,7 @@ impl Run {
         moved
     }
 
-    fn one_step(&mut self, until: SimTime) -> bool {
+    fn step_once(&mut self, until: SimTime) -> bool {
         let next_event = self.sim.next_at();
         let next_due = self.agenda.first_key_value().map(|((at, _, _), _)| *at);
         let due_first = next_due.is_some_and(|due| next_event.is_none_or(|event| due <= event));
@@ -428,10 +428,10 @@ impl Run {
         self.evaluate_changes();
     }
 
-    /// Opens and closes the windows that are due before anything happens at `next`.
+    /// Processes the window boundaries due before the events at `next`.
     fn advance_windows(&mut self, next: SimTime) {
         let Some(observation) = &self.observation else { return };
-        self.judge.advance(next, observation);
+        self.evaluator.advance(next, observation);
         if let Some(guarantees) = &mut self.guarantees {
             guarantees.advance(next, &self.sim, observation);
         }
@@ -443,8 +443,8 @@ impl Run {
     fn evaluate_changes(&mut self) {
         let Some(observation) = &self.observation else { return };
         let now = self.sim.now();
-        if self.judge.is_due(now, observation) {
-            self.judge.look(now, observation);
+        if self.evaluator.is_due(now, observation) {
+            self.evaluator.look(now, observation);
         }
         if let Some(guarantees) = &mut self.guarantees {
             guarantees.on_event(&self.sim, observation);
@@ -455,7 +455,7 @@ impl Run {
 
     /// Runs every probe tick, to test that skipping idle ticks changes nothing. Call before the first step.
     #[doc(hidden)]
-    pub fn keep_probes_awake(&mut self) {
+    pub fn disable_probe_skipping(&mut self) {
         self.sim.world_mut().keep_probes_awake();
     }
 

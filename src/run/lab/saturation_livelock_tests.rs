@@ -31,12 +31,12 @@ const LIMITS: [(&str, u32); 14] = [
 /// A workload that exceeds the cluster's concurrency limits.
 #[derive(Clone, Debug)]
 struct SaturationLoad {
-    /// The value of each limit: 1, 2 or enough.
+    /// The value of each limit: 1, 2 or a sufficiently high value.
     limits: Vec<u32>,
     nodes: u32,
     namespaces: u32,
     services: u32,
-    /// Deployments in each namespace; the API server refuses the pods of every second one.
+    /// Deployments per namespace. The API server rejects the pods of every second Deployment.
     deployments: u32,
     replicas: u32,
     crashes_zone: bool,

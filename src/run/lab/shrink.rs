@@ -3,7 +3,7 @@
 //! Removes steps, first in halves and finally one by one, as long as the same failure occurs.
 //! Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002).
 //!
-//! Simplified: steps are only left out; none is made milder or moved in time.
+//! Simplified: steps are only removed, never weakened or rescheduled.
 
 use std::sync::Arc;
 
@@ -15,15 +15,15 @@ use super::sweep::{Sample, sweep};
 /// The indices of a minimal set of steps that reproduces the failure of `sample` (its first failed
 /// expectation, if any).
 ///
-/// Errors: the plan's cluster cannot be built (a checked plan's can).
+/// Errors: the cluster cannot be built, which never happens for a validated plan.
 pub fn shrink(plan: &Plan, sample: &Sample) -> Result<Vec<usize>, BuildError> {
     let fails_same_way = |other: &Sample| match sample.failed_expectations().next() {
         Some(number) => other.broken.contains(&number),
         None if sample.violations > 0 => other.violations > 0,
         None => other.down > 0,
     };
-    minimize(plan.steps.len(), |kept| {
-        let steps = kept.iter().map(|number| plan.steps[*number].clone()).collect();
+    minimize(plan.steps.len(), |indices| {
+        let steps = indices.iter().map(|number| plan.steps[*number].clone()).collect();
         let plan = Arc::new(Plan { steps, ..plan.clone() });
         Ok(sweep(&plan, sample.seed..=sample.seed, &[], &|_| {})?
             .samples
@@ -34,20 +34,20 @@ pub fn shrink(plan: &Plan, sample: &Sample) -> Result<Vec<usize>, BuildError> {
 
 /// Finds a subset of `0..count` that fails, and from which no single index can be removed.
 fn minimize<E>(count: usize, fails: impl Fn(&[usize]) -> Result<bool, E>) -> Result<Vec<usize>, E> {
-    let mut kept: Vec<usize> = (0..count).collect();
+    let mut indices: Vec<usize> = (0..count).collect();
     let mut chunk_size = count.div_ceil(2);
     while chunk_size > 0 {
-        let (before, mut at) = (kept.len(), 0);
-        while at < kept.len() {
-            let rest = [&kept[..at], &kept[kept.len().min(at + chunk_size)..]].concat();
-            if fails(&rest)? { kept = rest } else { at += chunk_size }
+        let (before, mut at) = (indices.len(), 0);
+        while at < indices.len() {
+            let rest = [&indices[..at], &indices[indices.len().min(at + chunk_size)..]].concat();
+            if fails(&rest)? { indices = rest } else { at += chunk_size }
         }
         // Removing a later step may have made an earlier one unnecessary.
-        if chunk_size > 1 || kept.len() == before {
+        if chunk_size > 1 || indices.len() == before {
             chunk_size /= 2;
         }
     }
-    Ok(kept)
+    Ok(indices)
 }
 
 #[cfg(test)]
@@ -56,7 +56,7 @@ mod tests {
 
     #[test]
     fn minimize_keeps_only_required_steps() {
-        let both = |kept: &[usize]| Ok::<_, ()>(kept.contains(&3) && kept.contains(&11));
+        let both = |indices: &[usize]| Ok::<_, ()>(indices.contains(&3) && indices.contains(&11));
         assert_eq!(minimize(16, both), Ok(vec![3, 11]));
         assert_eq!(minimize(5, |_| Ok::<_, ()>(true)), Ok(Vec::new()));
         assert_eq!(minimize(0, |_| Ok::<_, ()>(true)), Ok(Vec::new()));
@@ -64,8 +64,8 @@ mod tests {
 
     #[test]
     fn minimize_rechecks_earlier_steps_after_a_removal() {
-        let fails = |kept: &[usize]| {
-            Ok::<_, ()>(kept.contains(&1) && (kept.contains(&0) || !kept.contains(&2)))
+        let fails = |indices: &[usize]| {
+            Ok::<_, ()>(indices.contains(&1) && (indices.contains(&0) || !indices.contains(&2)))
         };
         assert_eq!(minimize(3, fails), Ok(vec![1]));
     }

@@ -76,8 +76,8 @@ pub fn compare(first: &Observation, second: &Observation) -> Vec<ObjectDifferenc
             Some((fact.at, fact.event))
         };
         let is_new = latest_fact(second) != latest_fact(first);
-        let why = second.facts.newest(kind, &key).filter(|_| is_new);
-        Some(ObjectDifference { kind, key, difference, why })
+        let cause = second.facts.newest(kind, &key).filter(|_| is_new);
+        Some(ObjectDifference { kind, key, difference, why: cause })
     });
     differing.collect()
 }

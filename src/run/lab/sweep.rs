@@ -21,15 +21,15 @@ pub struct Sample {
     pub seed: u64,
     /// The run's digest.
     pub digest: Digest,
-    /// The numbers (in the plan's order) of the expectations that were broken.
+    /// The indices of the violated expectations.
     pub broken: Vec<usize>,
     /// The number of health failures at the end of a run without expectations.
     pub down: usize,
     /// The number of invariant violations.
     pub violations: usize,
-    /// Whether names were assumed to resolve while the control plane was out of reach.
+    /// Whether DNS was assumed to work while the control plane was unreachable.
     pub assumes_dns: bool,
-    /// The values of each measure, in the order asked for.
+    /// The values of each measure, in the requested order.
     pub values: Vec<Vec<u64>>,
     /// The verdict of this seed's run.
     pub verdict: Arc<Verdict>,
@@ -38,7 +38,7 @@ pub struct Sample {
 /// The results of all seeds, in seed order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SweepResult {
-    /// One per seed.
+    /// One sample per seed.
     pub samples: Vec<Sample>,
 }
 
@@ -63,13 +63,13 @@ pub struct DistributionSummary {
     pub p99: f64,
     /// The maximum.
     pub max: f64,
-    /// Mean.
+    /// The arithmetic mean.
     pub mean: f64,
 }
 
 /// Runs `plan` with every seed, calling `progress` after each.
 ///
-/// Errors: the plan's cluster cannot be built (a checked plan's can).
+/// Errors: the cluster cannot be built, which never happens for a validated plan.
 pub fn sweep(
     plan: &Arc<Plan>,
     seeds: RangeInclusive<u64>,
@@ -111,7 +111,7 @@ fn count_health_failures(verdict: &Verdict) -> usize {
 }
 
 impl Sample {
-    /// The numbers of the expectations that failed for certain; some of [`Sample::broken`].
+    /// The indices of the expectations that definitely failed, a subset of [`Sample::broken`].
     #[doc(hidden)]
     pub fn failed_expectations(&self) -> impl Iterator<Item = usize> {
         let all = self.broken.iter().copied();

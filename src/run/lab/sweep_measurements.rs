@@ -7,7 +7,7 @@ use crate::wire::Note;
 
 use super::run::Run;
 
-/// A quantity that can be measured.
+/// A metric that a sweep can collect.
 #[derive(Clone, Copy, Debug)]
 pub struct SweepMeasure {
     /// The name used on the command line.
@@ -111,7 +111,7 @@ pub const MEASURES: &[SweepMeasure] = &[
     },
 ];
 
-/// The quantity called `name`.
+/// Looks up a measure by name.
 pub fn measure(name: &str) -> Option<&'static SweepMeasure> {
     MEASURES.iter().find(|measure| measure.name == name)
 }

@@ -78,9 +78,9 @@ pub struct Timeline {
 }
 
 impl Timeline {
-    /// A timeline of `plan`, at its beginning.
+    /// Creates a timeline with the cursor at the start of `plan`.
     ///
-    /// Errors: the plan's cluster cannot be built; a checked plan's can.
+    /// Errors: the cluster cannot be built, which never happens for a validated plan.
     pub fn new(plan: Arc<Plan>, options: RunOptions) -> Result<Timeline, BuildError> {
         Ok(Timeline::from_run(Run::new(plan, options)?))
     }
@@ -111,17 +111,17 @@ impl Timeline {
         position_of(self.known())
     }
 
-    /// How many checkpoints are kept.
+    /// The number of stored checkpoints.
     pub fn checkpoints(&self) -> usize {
         self.checkpoints.len()
     }
 
-    /// When the plan ends.
+    /// The end time of the plan.
     pub fn end(&self) -> SimTime {
         self.cursor.plan().until
     }
 
-    /// Whether everything up to the plan's end was played.
+    /// Whether the plan has been simulated to its end.
     pub fn is_explored(&self) -> bool {
         self.known().is_over()
     }
@@ -179,7 +179,7 @@ impl Timeline {
     pub(super) fn step_to(&mut self, at: SimTime) -> bool {
         let moved = self.cursor.step_until(at);
         self.cursor.sort_new_keys();
-        let passed = |known: &Run| known.steps() <= self.cursor.steps();
+        let passed = |frontier: &Run| frontier.steps() <= self.cursor.steps();
         if self.frontier.as_deref().is_none_or(passed) {
             // The cursor has caught up, so drop the frontier.
             if let Some(passed) = self.frontier.take().filter(|passed| passed.is_large()) {
@@ -203,7 +203,7 @@ impl Timeline {
 
     /// Schedules the user actions added since the checkpoint was taken, so that the replay includes them.
     pub(super) fn with_actions(&self, mut checkpoint: Run) -> Run {
-        checkpoint.take_actions(self.cursor.actions());
+        checkpoint.sync_actions(self.cursor.actions());
         checkpoint
     }
 
@@ -225,8 +225,8 @@ impl Timeline {
     /// Seeks to the latest fact before the current step that matches `filter`.
     pub fn previous_fact(&mut self, filter: impl Fn(FactId, &Fact) -> bool) -> Option<FactId> {
         let origin = self.cursor();
-        let here = fact_count(&self.cursor);
-        for id in (0..here).rev() {
+        let count = fact_count(&self.cursor);
+        for id in (0..count).rev() {
             if !self.fact_matches(id, &filter) {
                 continue;
             }
@@ -244,12 +244,12 @@ impl Timeline {
         fact.is_some_and(|fact| filter(FactId(id), fact))
     }
 
-    /// Goes to the first moment at which `predicate` holds; the cursor stays when there is none.
+    /// Seeks to the first moment at which `predicate` holds. If it never does, the cursor is unchanged.
     pub fn first(&mut self, predicate: &Predicate) -> Option<TimelinePosition> {
         self.find_transition(predicate, true)
     }
 
-    /// Goes to the last moment at which `predicate` begins to hold or still does at the end.
+    /// Seeks to the last moment at which `predicate` becomes true, or still holds at the end.
     pub fn last(&mut self, predicate: &Predicate) -> Option<TimelinePosition> {
         self.find_transition(predicate, false)
     }
@@ -265,7 +265,7 @@ impl Timeline {
         }
     }
 
-    /// Every mark, in the order of time.
+    /// All marks, sorted by time.
     pub fn marks(&self) -> Vec<TimeMarker> {
         let plan = self.known().plan();
         let mut marks: Vec<TimeMarker> = Vec::new();
@@ -324,9 +324,9 @@ impl Timeline {
 
     /// Sets a bookmark at the cursor, replacing any with the same name.
     pub fn set_bookmark(&mut self, name: impl Into<String>) {
-        let (name, here) = (name.into(), self.cursor.now());
+        let (name, now) = (name.into(), self.cursor.now());
         self.user_bookmarks.retain(|(existing, _)| *existing != name);
-        self.user_bookmarks.push((name, here));
+        self.user_bookmarks.push((name, now));
     }
 
     /// Copies the user's bookmarks from another timeline.
@@ -339,7 +339,7 @@ impl Timeline {
     /// Later user actions stay scheduled, like the plan's steps.
     pub fn act(&mut self, action: UserAction) {
         let at = self.cursor.schedule_action(action);
-        self.checkpoints.forget_after(self.cursor.steps());
+        self.checkpoints.truncate_after(self.cursor.steps());
         self.frontier = None;
         self.seek(at);
     }
@@ -358,7 +358,7 @@ impl Timeline {
     ) -> Result<Timeline, BuildError> {
         let options = RunOptions { seed: Some(seed), observe: self.cursor.seen().is_some() };
         let mut initial = Run::new(plan, options)?;
-        initial.take_actions(actions);
+        initial.sync_actions(actions);
         let mut restarted = Timeline::from_run(initial);
         restarted.user_bookmarks.clone_from(&self.user_bookmarks);
         Ok(restarted)

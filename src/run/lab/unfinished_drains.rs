@@ -1,4 +1,4 @@
-//! Drains that have not finished: those that still wait, and those that failed.
+//! Finds pending and failed drains.
 
 use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Resource as _, Str};
 use crate::kernel::OrderedSet;
@@ -10,7 +10,7 @@ const COMMAND_PREFIX: &str = "kubectl drain ";
 /// A drain that is pending or has failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnfinishedDrain {
-    /// The node.
+    /// The name of the drained node.
     pub node: Str,
     /// Why the drain has not completed.
     pub why: DrainStatus,
@@ -39,13 +39,13 @@ pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
             FactKind::Noted(Note::Kubectl { command, outcome }) => {
                 let Some(rest) = command.strip_prefix(COMMAND_PREFIX) else { continue };
                 let node = parse_node_name(rest, observation);
-                let why = match outcome {
+                let status = match outcome {
                     None => Some(DrainStatus::Waits),
                     Some(Ok(_)) => None,
                     Some(Err(error)) => Some(DrainStatus::Failed(error.clone())),
                 };
                 drains.retain(|drain| drain.node != node);
-                drains.extend(why.map(|why| UnfinishedDrain { node, why }));
+                drains.extend(status.map(|status| UnfinishedDrain { node, why: status }));
             }
             FactKind::Noted(_) | FactKind::Changed(_) => {}
         }
@@ -73,7 +73,8 @@ fn blocking_budget(
     refused: &OrderedSet<&ObjectKey>,
     observation: &Observation,
 ) -> Option<Str> {
-    let held = |pod: &&Pod| !pod.metadata.is_terminating() && refused.contains(&pod.metadata.key());
+    let is_blocked =
+        |pod: &&Pod| !pod.metadata.is_terminating() && refused.contains(&pod.metadata.key());
     let budget = |pod: &Pod| {
         let all =
             observation.model.in_namespace(Kind::PodDisruptionBudget, &pod.metadata.namespace);
@@ -81,5 +82,5 @@ fn blocking_budget(
         let pdb = all.find(|pdb| pdb.status.disruptions_allowed == 0 && pdb.selects(pod));
         pdb.map(|pdb| pdb.metadata.name.clone())
     };
-    observation.model.pods_on(node).filter(held).find_map(budget)
+    observation.model.pods_on(node).filter(is_blocked).find_map(budget)
 }

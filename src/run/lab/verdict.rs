@@ -1,8 +1,7 @@
 //! The verdict of a run: passed, failed or inconclusive, with its reasons and assumptions.
 //!
-//! It is computed here and nowhere else; every front end shows this value. A run with expectations is
-//! judged by them. A run without any is judged by its end: every command must be accepted, and
-//! everything that was applied must be up.
+//! All front ends show the verdict computed here. If a run has expectations, they decide it. Otherwise every
+//! command must succeed and every applied object must be healthy at the end.
 
 mod assumptions;
 pub(crate) mod expectation_subject;
@@ -59,7 +58,7 @@ pub enum VerdictCause {
     Expectation(usize),
     /// An invariant of the engine was violated: a bug in Prova.
     Invariant(InvariantViolation),
-    /// A safety property of etcd broke under a bug switch or a fault outside Raft's model.
+    /// An etcd safety property was violated under an injected bug or a fault outside Raft's model.
     Property(BrokenProperty),
     /// A command failed.
     Command(CommandFailure),
@@ -69,16 +68,16 @@ pub enum VerdictCause {
     Object(Kind, ObjectKey, UnhealthyReason),
     /// These objects are unhealthy at the end, but already were in the initial dump.
     DownInDump(Vec<(Kind, ObjectKey)>),
-    /// Containers that were started by hand do not run, or a client gets no answers.
+    /// Manually started containers are not running, or a client's requests are failing.
     Host(HostFailure),
     /// A client and the number of its requests in an expectation's window that are still pending.
     RequestsWaiting(Str, usize),
-    /// An expectation holds of this object, which a `kubectl` or `request` step mentions but which never
+    /// An expectation passed for an object that a `kubectl` or `request` step mentions but that never
     /// existed.
     NeverExisted(Kind, ObjectKey),
-    /// The control plane does not work at the end, so a status may be out of date.
+    /// The control plane is unavailable at the end, so statuses may be stale.
     ControlPlane(ControlPlaneOutage),
-    /// Something that is not simulated.
+    /// A feature that is not simulated.
     Caveat(Caveat),
     /// The run was not observed ([`Options::observe`](super::Options::observe)).
     NotObserved,
@@ -200,7 +199,7 @@ impl Verdict {
         }
     }
 
-    /// Without expectations a blocked drain fails the run; one that only takes long does not.
+    /// Without expectations, a blocked drain fails the run, but a slow one does not.
     fn check_drains(&mut self, run: &Run) {
         for drain in run.seen().map(unfinished_drains::unfinished_drains).unwrap_or_default() {
             match (run.plan().is_bare, &drain.why) {
@@ -236,7 +235,7 @@ impl Verdict {
             let is_up: Expectation = expectation_subject::expect_ready(&id);
             let (is_fault, cause) = (reason.is_fault(), VerdictCause::Object(id.0, id.1, reason));
             if is_fault {
-                self.add(caveats.status_of_down(&is_up), cause);
+                self.add(caveats.unhealthy_status(&is_up), cause);
             } else {
                 self.remarks.push(cause);
             }

@@ -43,7 +43,7 @@ pub fn filter_by_folder(mut pairs: Vec<Arc<KeyValue>>, folder: &str) -> Vec<Arc<
     pairs
 }
 
-/// The tree below `folder`, folders first. A folder with more than `max` keys stays closed.
+/// Builds the tree under `folder`, folders first. Folders with more than `max` keys are collapsed.
 ///
 /// `pairs` must be sorted by key and be below `folder`, which has no trailing slash.
 pub fn build_tree<'p>(

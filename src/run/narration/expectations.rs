@@ -31,24 +31,24 @@ pub fn title(expectation: &Expectation, lang: Lang) -> String {
 /// Describes what the expectation requires.
 pub fn describe_expectation(expectation: &Expectation, lang: Lang) -> String {
     let window = |from: Span, until: Option<Span>| describe_window(from, until, lang);
-    let that = |key: ExpectationText, that: &Predicate, window: String| {
-        key.fill(lang, &[("that", describe_predicate(that, lang)), ("window", window)])
+    let describe = |key: ExpectationText, predicate: &Predicate, window: String| {
+        key.fill(lang, &[("that", describe_predicate(predicate, lang)), ("window", window)])
     };
     let end = |from: Span, within: Option<Span>| within.map(|within| from + within);
     match expectation {
-        Expectation::Always(spec) => that(
+        Expectation::Always(spec) => describe(
             ExpectationText::Always,
             &spec.that,
             window(spec.from.value.0, spec.until.as_ref().map(|until| until.value.0)),
         ),
-        Expectation::Never(spec) => that(
+        Expectation::Never(spec) => describe(
             ExpectationText::Never,
             &spec.that,
             window(spec.from.value.0, spec.until.as_ref().map(|until| until.value.0)),
         ),
         Expectation::Eventually(spec) => {
             let from = spec.from.value.0;
-            that(
+            describe(
                 ExpectationText::Eventually,
                 &spec.that,
                 window(from, end(from, spec.within.as_ref().map(|w| w.value.0))),
@@ -56,7 +56,7 @@ pub fn describe_expectation(expectation: &Expectation, lang: Lang) -> String {
         }
         Expectation::Settles(spec) => {
             let from = spec.from.value.0;
-            that(
+            describe(
                 ExpectationText::Settles,
                 &spec.that,
                 window(from, end(from, spec.within.as_ref().map(|w| w.value.0))),
@@ -167,7 +167,7 @@ fn describe_event(filter: &EventFilter, lang: Lang) -> String {
     let mut words: Vec<String> = Vec::new();
     words.extend(filter.reason.as_ref().map(|reason| reason.value.clone()));
     words.extend(filter.kind.map(|kind| format!("{kind:?}")));
-    words.extend(filter.about.as_ref().map(|about| about.value.to_string()));
+    words.extend(filter.about.as_ref().map(|target| target.value.to_string()));
     words.extend(filter.contains.as_ref().map(|part| format!("“{part}”")));
     if words.is_empty() {
         return ExpectationText::AnyEvent.text(lang).to_owned();
@@ -286,7 +286,7 @@ fn describe_predicate(predicate: &Predicate, lang: Lang) -> String {
                 None => ExpectationText::File.fill(lang, &args),
             }
         }
-        Predicate::Answer(spec) => describe_answer(spec, lang),
+        Predicate::Answer(spec) => describe_command_output(spec, lang),
         Predicate::Linearizable(spec) => {
             ExpectationText::Linearizable.fill(lang, &[("key", &spec.key)])
         }
@@ -342,7 +342,7 @@ fn describe_who_can(spec: &WhoCan, lang: Lang) -> String {
     ExpectationText::WhoCan.fill(lang, &args)
 }
 
-fn describe_answer(spec: &CommandOutputPredicate, lang: Lang) -> String {
+fn describe_command_output(spec: &CommandOutputPredicate, lang: Lang) -> String {
     let args = [("command", spec.to.clone()), ("says", spec.says.clone().unwrap_or_default())];
     let key = match (spec.failed, &spec.says) {
         (Some(true), _) => ExpectationText::Refused,

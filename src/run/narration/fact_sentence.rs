@@ -27,7 +27,7 @@ pub fn format_fact(fact: &FactFields, lang: Lang) -> (LineSeverity, String) {
     (tone, key.fill(lang, &message_args(fact, lang)))
 }
 
-/// The value called `name`; empty when there is none.
+/// The value of a field, or an empty string if it is missing.
 pub fn field<'t>(fact: &'t FactFields, name: &str) -> &'t str {
     fact.field(name).unwrap_or_default()
 }
@@ -64,14 +64,14 @@ fn event_message(fact: &FactFields) -> (LineSeverity, Narration) {
 }
 
 fn pod_or_node_message(fact: &FactFields) -> Option<(LineSeverity, Narration)> {
-    let is = |name: &str, value: &str| field(fact, name) == value;
+    let field_is = |name: &str, value: &str| field(fact, name) == value;
     Some(match fact.what {
         "pod.bound" => (LineSeverity::Faint, Narration::PodBound),
         "pod.failed" => (LineSeverity::Bad, Narration::PodFailed),
-        "pod.phase" if is("to", "Running") => (LineSeverity::Good, Narration::PodPhase),
-        "pod.phase" if is("to", "Failed") => (LineSeverity::Bad, Narration::PodPhase),
+        "pod.phase" if field_is("to", "Running") => (LineSeverity::Good, Narration::PodPhase),
+        "pod.phase" if field_is("to", "Failed") => (LineSeverity::Bad, Narration::PodPhase),
         "pod.phase" => (LineSeverity::Neutral, Narration::PodPhase),
-        "pod.ready" if is("ready", "true") => (LineSeverity::Good, Narration::PodReady),
+        "pod.ready" if field_is("ready", "true") => (LineSeverity::Good, Narration::PodReady),
         "pod.ready" => (LineSeverity::Warning, Narration::PodUnready),
         "pod.unschedulable" => (LineSeverity::Warning, Narration::PodUnschedulable),
         "pod.restarted" => (LineSeverity::Warning, Narration::PodRestarted),
@@ -83,13 +83,13 @@ fn pod_or_node_message(fact: &FactFields) -> Option<(LineSeverity, Narration)> {
         "pod.held" => (LineSeverity::Warning, Narration::PodHeld),
         "budget.counted" => (LineSeverity::Faint, Narration::BudgetCounted),
         "quota.used" => (LineSeverity::Faint, Narration::QuotaUsed),
-        "node.ready" if is("status", "True") => (LineSeverity::Good, Narration::NodeReady),
+        "node.ready" if field_is("status", "True") => (LineSeverity::Good, Narration::NodeReady),
         "node.ready" => (LineSeverity::Bad, Narration::NodeNotReady),
-        "node.pressure" if is("holds", "true") => (LineSeverity::Bad, Narration::NodeShort),
+        "node.pressure" if field_is("holds", "true") => (LineSeverity::Bad, Narration::NodeShort),
         "node.pressure" => (LineSeverity::Good, Narration::NodeRelieved),
         "node.tainted" => (LineSeverity::Warning, Narration::NodeTainted),
         "node.untainted" => (LineSeverity::Neutral, Narration::NodeUntainted),
-        "node.cordoned" if is("cordoned", "true") => {
+        "node.cordoned" if field_is("cordoned", "true") => {
             (LineSeverity::Neutral, Narration::NodeCordoned)
         }
         "node.cordoned" => (LineSeverity::Neutral, Narration::NodeUncordoned),
@@ -98,7 +98,7 @@ fn pod_or_node_message(fact: &FactFields) -> Option<(LineSeverity, Narration)> {
 }
 
 fn process_message(fact: &FactFields) -> Option<(LineSeverity, Narration)> {
-    let has = |name: &str| fact.field(name).is_some();
+    let has_field = |name: &str| fact.field(name).is_some();
     Some(match fact.what {
         "raft.role" if field(fact, "role") == "leader" => (LineSeverity::Lead, Narration::Elected),
         "raft.role" if field(fact, "role") == "candidate" => {
@@ -121,11 +121,11 @@ fn process_message(fact: &FactFields) -> Option<(LineSeverity, Narration)> {
             (LineSeverity::Bad, Narration::RequestLostNode)
         }
         "request.lost" => (LineSeverity::Bad, Narration::RequestLost),
-        "kubectl" if has("error") => (LineSeverity::Bad, Narration::CommandFailed),
-        "kubectl" if has("answer") => (LineSeverity::Faint, Narration::Answer),
+        "kubectl" if has_field("error") => (LineSeverity::Bad, Narration::CommandFailed),
+        "kubectl" if has_field("answer") => (LineSeverity::Faint, Narration::Answer),
         "kubectl" => (LineSeverity::Act, Narration::Command),
-        "access.denied" if has("shown") => (LineSeverity::Faint, Narration::DeniedPassword),
-        "access.denied" if has("enough") => (LineSeverity::Faint, Narration::DeniedRights),
+        "access.denied" if has_field("shown") => (LineSeverity::Faint, Narration::DeniedPassword),
+        "access.denied" if has_field("enough") => (LineSeverity::Faint, Narration::DeniedRights),
         "access.denied" => (LineSeverity::Faint, Narration::DeniedUnknown),
         "access.warned" => (LineSeverity::Warning, Narration::Warned),
         "hand.set-up" => (LineSeverity::Act, Narration::HandSetUp),
@@ -247,7 +247,7 @@ fn describe_unknown(fact: &FactFields, lang: Lang) -> String {
     Narration::Unknown.fill(lang, &args)
 }
 
-/// An object as kubectl names it: `pod/web-1`, `deployment/shop/web` outside `default`.
+/// Formats an object name in kubectl style: `pod/web-1`, or `deployment/shop/web` outside `default`.
 pub fn object_name(kind: Kind, key: &ObjectKey) -> String {
     let kind = kind.name().to_ascii_lowercase();
     if key.namespace.is_empty() || key.namespace == "default" {
@@ -296,10 +296,10 @@ pub fn workload_of(
 mod tests {
     use super::*;
 
-    fn pod_fact(what: &'static str, fields: &[(&'static str, &str)]) -> FactFields {
+    fn pod_fact(name: &'static str, fields: &[(&'static str, &str)]) -> FactFields {
         let object = Some((Kind::Pod, ObjectKey::new("default", "web-1")));
         FactFields {
-            what,
+            what: name,
             object,
             fields: fields.iter().map(|(name, value)| (*name, (*value).to_owned())).collect(),
         }
@@ -378,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn objects_are_named_as_kubectl_does() {
+    fn object_names_use_kubectl_format() {
         assert_eq!(object_name(Kind::Pod, &ObjectKey::new("default", "a")), "pod/a");
         assert_eq!(object_name(Kind::Pod, &ObjectKey::new("shop", "a")), "pod/shop/a");
         assert_eq!(object_name(Kind::Node, &ObjectKey::new("", "n1")), "node/n1");

@@ -18,11 +18,11 @@ pub use crate::aliases::narration_failure_cause::*;
 /// problem of the object itself, or else the last earlier fault.
 pub fn nearest_cause(
     expectation: &Expectation,
-    (at, about): (SimTime, Option<&(Kind, ObjectKey)>),
+    (at, subject): (SimTime, Option<&(Kind, ObjectKey)>),
     observation: &Observation,
 ) -> Option<FactId> {
     let of_finding = || {
-        let (kind, key) = about?;
+        let (kind, key) = subject?;
         root_cause(*kind, key, at, observation)
     };
     let of_node = || last_fault_on(expectations::node_of(expectation)?, at, observation);
@@ -42,7 +42,7 @@ fn is_fault(fact: &Fact) -> bool {
     !matches!(effect, FaultEffect::Mends | FaultEffect::Heals)
 }
 
-/// The newest fault on a machine until `at`.
+/// The latest fault on a machine up to `at`.
 fn last_fault_on(machine: &str, at: SimTime, observation: &Observation) -> Option<FactId> {
     let affects = |fact: &Fact| {
         let FactKind::Noted(Note::Fault { machines, .. }) = &fact.what else { return false };
@@ -75,10 +75,10 @@ fn last_failed_create(
     observation: &Observation,
 ) -> Option<FactId> {
     let uid = observation.model.get(kind, key)?.meta().uid;
-    let is_owned = |about: &ObjectReference| {
-        let creator = observation.model.get(about.kind, &about.key());
+    let is_owned = |involved: &ObjectReference| {
+        let creator = observation.model.get(involved.kind, &involved.key());
         let owner = creator.and_then(|creator| creator.meta().controller());
-        about.uid == uid || owner.is_some_and(|owner| owner.uid == uid)
+        involved.uid == uid || owner.is_some_and(|owner| owner.uid == uid)
     };
     let refuses = |fact: &Fact| {
         let FactKind::Changed(change) = &fact.what else { return false };

@@ -3,7 +3,7 @@
 //! All front ends (command line, dashboard, lessons, book) use this module, so they describe facts
 //! identically. The message templates are in [`texts`](mod@crate::texts).
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `severity_levels` | the severity of a line: symbol and label |
 //! | `fact_sentence` | one fact as one sentence |
@@ -14,13 +14,13 @@
 //! | `storage_wait_reason` | the reason why a pod is waiting for storage |
 //! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
-//! | `unfinished_drains` | drains that wait or have failed |
+//! | `unfinished_drains` | pending and failed drains |
 //! | `failure_cause` | the most likely cause of a failed expectation |
-//! | `observed_values` | the observed values of a finding |
+//! | `observed_values` | the observed values of a failed expectation |
 //! | `etcd_key_tree` | etcd's keys as a tree |
-//! | `request_network_path` | a request's whole way: name, rule, pod, answer |
-//! | `shorten_messages` | folds repeats and bounds the length of lines |
-//! | `number_format` | times and numbers as a language writes them |
+//! | `request_network_path` | a request's path: DNS name, proxy rule, pod, response |
+//! | `shorten_messages` | collapses similar lines and truncates long ones |
+//! | `number_format` | localized time and number formatting |
 //!
 //! Layer: 6
 //! Imports: kernel, api, wire, scenario, observe, lab, texts

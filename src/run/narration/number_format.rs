@@ -109,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn turkish_numbers_have_a_comma_and_points_between_thousands() {
+    fn turkish_uses_decimal_comma_and_dot_separators() {
         let at = SimTime::ZERO + Span::millis(62_500);
         assert_eq!(timestamp(Lang::Tr, at), "62,500 s");
         assert_eq!(timestamp(Lang::En, at), "62.500 s");

@@ -10,7 +10,7 @@ use crate::observe::{CommittedState, format_quota_usage, status_columns};
 use crate::texts::verdict::ExplainText;
 use crate::texts::{Key as _, Lang};
 
-/// An object as kubectl names it.
+/// Formats an object name in kubectl style.
 pub fn name(kind: Kind, key: &ObjectKey) -> String {
     super::fact_sentence::object_name(kind, key)
 }
@@ -220,7 +220,7 @@ fn container_problem(prefix: &str, status: &ContainerStatus) -> Option<String> {
     Some(format!("{prefix}{}{message}{end}", waiting.reason))
 }
 
-/// The error behind a pod's ImagePullBackOff: only the Event of the failed pull has it.
+/// The error that caused a pod's ImagePullBackOff. Only the failed pull's Event contains it.
 fn pull_error<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&'m str> {
     let all = pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
     all.filter_map(|container| container.state.waiting.as_ref())
@@ -233,7 +233,7 @@ fn pull_error<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&'m str> {
     failed.max_by_key(|event| event.last_timestamp).map(|event| event.message.as_str())
 }
 
-/// The newest Event about a volume that a pod without an address waits for.
+/// The latest volume Event for a pod that has no IP yet.
 fn volume_failure_event<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&'m Event> {
     if !pod.status.pod_ip.is_empty() || pod.spec.volumes.is_empty() {
         return None;

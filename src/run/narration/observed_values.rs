@@ -81,12 +81,12 @@ fn describe_count(observed: &str, lang: Lang) -> Option<String> {
 
 /// `first: 258.688s, then: -`.
 fn describe_order(observed: &str, lang: Lang) -> Option<String> {
-    let (first, then) = observed.strip_prefix("first: ")?.split_once(", then: ")?;
+    let (first, second) = observed.strip_prefix("first: ")?.split_once(", then: ")?;
     let moment = |text: &str| match text.strip_suffix('s') {
         Some(seconds) => format!("{} s", crate::texts::decimal(lang, seconds)),
         None => ObservationText::NeverCame.text(lang).to_owned(),
     };
-    Some(ObservationText::Order.fill(lang, &[("first", moment(first)), ("then", moment(then))]))
+    Some(ObservationText::Order.fill(lang, &[("first", moment(first)), ("then", moment(second))]))
 }
 
 /// Parses `served 8205, lost 1783, p99 32ms768us`, optionally followed by `, pods 3, near 12`.

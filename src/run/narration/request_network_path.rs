@@ -18,7 +18,7 @@ pub use crate::aliases::narration_request_network_path::*;
 
 const MAX_BAR_WIDTH: u64 = 20;
 /// The maximum number of bars in the histogram.
-const PODS_MAX: usize = 12;
+const MAX_PODS: usize = 12;
 
 /// A heading and its (label, text) rows.
 pub type PathSection = (String, Vec<(String, String)>);
@@ -43,7 +43,7 @@ pub fn sections(
     requests.chain(pods).collect()
 }
 
-/// A record as `dig` shows it, without its name.
+/// Formats a DNS record like `dig`, without its name.
 pub fn record(record: &DnsRecord, ttl: Span) -> String {
     format!("{} IN {} {}", ttl.as_secs(), record.kind, record.data)
 }
@@ -52,8 +52,8 @@ fn histogram(client: &ClientRequestPaths, (lang, ascii): (Lang, bool)) -> Vec<(S
     let mut pods: Vec<(String, u64)> =
         client.pods.iter().map(|(name, count)| (name.to_string(), *count)).collect();
     pods.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
-    if pods.len() > PODS_MAX {
-        let others = pods.split_off(PODS_MAX - 1);
+    if pods.len() > MAX_PODS {
+        let others = pods.split_off(MAX_PODS - 1);
         let name = W::Others.fill(lang, &[("count", others.len().to_string())]);
         pods.push((name, others.iter().map(|(_, count)| count).sum()));
     }
@@ -84,8 +84,8 @@ fn describe_path(
             None => {}
         }
         if let Some(route) = end.led.as_ref().filter(|_| is_routed) {
-            let by = fact_sentence::object_name(route.kind, &route.by);
-            lines.push((W::Rule, format!("{by} {}", route.rule)));
+            let route_name = fact_sentence::object_name(route.kind, &route.by);
+            lines.push((W::Rule, format!("{route_name} {}", route.rule)));
         }
         match &hop.choice {
             Some(choice) => {

@@ -1,17 +1,16 @@
-//! Keeps long messages readable: folds lines that differ only in names, and bounds the length of a line.
+//! Shortens messages by collapsing lines that differ only in names and truncating long lines.
 
 use crate::kernel::OrderedMap;
 use crate::texts::narration::NarrationSummary;
 use crate::texts::{Key as _, Lang};
 
 /// The minimum number of similar lines to fold into one.
-const SIMILAR_MIN: usize = 3;
+const MIN_SIMILAR_LINES: usize = 3;
 /// The maximum number of lines shown per message.
-const LINES_MAX: usize = 8;
-/// The maximum line length in characters.
-const LENGTH_MAX: usize = 600;
+const MAX_LINES: usize = 8;
+const MAX_LINE_CHARS: usize = 600;
 
-/// A message with one error in each line, such as that of `kubectl apply`, with its repeats folded.
+/// Collapses similar lines in a message with one error per line, such as `kubectl apply` output.
 pub fn fold_similar_lines(message: &str, lang: Lang) -> String {
     // kubectl and the API server put the names of objects in quotes.
     let shape = |line: &str| line.split('"').step_by(2).collect::<String>();
@@ -22,7 +21,7 @@ pub fn fold_similar_lines(message: &str, lang: Lang) -> String {
         let key = shape(line);
         match counts.get(&key).copied() {
             None => {}
-            Some(count) if count < SIMILAR_MIN => lines.push((truncate_lines(line), 1)),
+            Some(count) if count < MIN_SIMILAR_LINES => lines.push((truncate_lines(line), 1)),
             Some(count) => {
                 let args = [("text", truncate_lines(line)), ("count", (count - 1).to_string())];
                 lines.push((NarrationSummary::MoreSimilar.fill(lang, &args), count));
@@ -30,10 +29,10 @@ pub fn fold_similar_lines(message: &str, lang: Lang) -> String {
             }
         }
     }
-    let hidden: usize = lines.iter().skip(LINES_MAX).map(|(_, count)| count).sum();
+    let hidden: usize = lines.iter().skip(MAX_LINES).map(|(_, count)| count).sum();
     let more = (hidden > 0)
         .then(|| NarrationSummary::MoreLines.fill(lang, &[("count", hidden.to_string())]));
-    let visible = lines.into_iter().take(LINES_MAX).map(|(line, _)| line);
+    let visible = lines.into_iter().take(MAX_LINES).map(|(line, _)| line);
     visible.chain(more).collect::<Vec<_>>().join("\n")
 }
 
@@ -41,10 +40,10 @@ pub fn fold_similar_lines(message: &str, lang: Lang) -> String {
 pub fn truncate_lines(text: &str) -> String {
     let truncate = |line: &str| {
         let length = line.chars().count();
-        if length <= LENGTH_MAX {
+        if length <= MAX_LINE_CHARS {
             return line.to_owned();
         }
-        let (head, tail) = (LENGTH_MAX * 2 / 3, LENGTH_MAX / 3 - 3);
+        let (head, tail) = (MAX_LINE_CHARS * 2 / 3, MAX_LINE_CHARS / 3 - 3);
         let chars = || line.chars();
         chars().take(head).chain(" … ".chars()).chain(chars().skip(length - tail)).collect()
     };

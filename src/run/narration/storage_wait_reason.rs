@@ -73,7 +73,7 @@ fn describe_pod_claim(pod: &Pod, name: &Str, model: &CommittedState, lang: Lang)
     }
 }
 
-/// Why a claim has no volume; none when it has one.
+/// The reason a claim is unbound, or `None` if it is bound.
 fn unbound_reason(
     claim: &PersistentVolumeClaim,
     model: &CommittedState,

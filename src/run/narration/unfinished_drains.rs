@@ -1,4 +1,4 @@
-//! Sentences for drains that wait or have failed.
+//! Describes pending and failed drains.
 
 use crate::texts::verdict::VerdictText;
 use crate::texts::{Key as _, Lang};

@@ -31,7 +31,7 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
     };
     // Failed commands and unhealthy objects count as implicit expectations.
     let unnamed = verdict.reasons.iter().filter(|reason| is_unnamed(&reason.cause)).count();
-    let held = report.outcomes.iter().filter(|outcome| !outcome.is_broken()).count();
+    let passed = report.outcomes.iter().filter(|outcome| !outcome.is_broken()).count();
     let all = report.outcomes.len() + unnamed;
     let by_hand = run.plan().by_hand.is_some();
     if verdict.status == VerdictStatus::Inconclusive && verdict.caveats().next().is_none() {
@@ -64,8 +64,13 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
         VerdictStatus::Failed if !report.outcomes.is_empty() => (W::Failed, 0),
         VerdictStatus::Failed => (if by_hand { W::DownByHand } else { W::Down }, 0),
     };
-    let args =
-        [("held", held), ("all", all), ("broken", all - held), ("count", count), ("down", unnamed)];
+    let args = [
+        ("held", passed),
+        ("all", all),
+        ("broken", all - passed),
+        ("count", count),
+        ("down", unnamed),
+    ];
     key.fill(lang, &args.map(|(name, number)| (name, number.to_string())))
 }
 

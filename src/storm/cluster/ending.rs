@@ -6,7 +6,7 @@ use crate::scenario::expect::guarantee::Property;
 use crate::storm::plan::{ConvergenceTimeout, PropertyCheck, RecoveryPhase, StormStep};
 
 use super::START;
-use super::steps::{TAINT, destroys_data, member_of, remove_finalizer, replace_member_steps};
+use super::steps::{TAINT, destroys_data, remove_finalizer, replace_member_steps, target_member};
 use super::topology::ClusterTopology;
 use super::workloads::WorkloadFeature;
 
@@ -23,7 +23,7 @@ const LONG_TIMEOUT: Span = Span::mins(20);
 /// With the long timeout, repairs are repeated after this delay in case they failed.
 const REPEAT_AFTER: Span = Span::mins(3);
 
-/// For how long the cluster must stay converged.
+/// How long the cluster must stay converged.
 const STABLE_FOR: Span = Span::secs(10);
 
 const CANARY: &str = r##"apply(inline(r#"
@@ -56,24 +56,24 @@ pub(super) fn build_ending(
 }
 
 fn repair_steps(topology: &ClusterTopology, steps: &[StormStep], at: Span) -> Vec<StormStep> {
-    let has = |start: String| steps.iter().any(|step| step.source.starts_with(&start));
+    let has_step = |start: String| steps.iter().any(|step| step.source.starts_with(&start));
     let mut repairs = Vec::new();
     for node in topology.nodes() {
-        repairs.extend(has(format!("drain({node:?}")).then(|| format!("uncordon({node:?})")));
+        repairs.extend(has_step(format!("drain({node:?}")).then(|| format!("uncordon({node:?})")));
         repairs.extend(
-            has(format!("taint({node:?}")).then(|| format!("untaint({node:?}, {TAINT:?})")),
+            has_step(format!("taint({node:?}")).then(|| format!("untaint({node:?}, {TAINT:?})")),
         );
     }
     for workload in &topology.workloads {
         let (target, replicas) = (workload.reference(), workload.replicas);
         repairs.extend(
-            has(format!("scale({target:?}")).then(|| format!("scale({target:?}, {replicas})")),
+            has_step(format!("scale({target:?}")).then(|| format!("scale({target:?}, {replicas})")),
         );
         repairs
             .extend(workload.has(WorkloadFeature::Finalizer).then(|| remove_finalizer(workload)));
     }
     // A paused member handles SIGTERM on resume, possibly after the step's `for` has elapsed.
-    if has("stop_member".into()) && has("pause(".into()) {
+    if has_step("stop_member".into()) && has_step("pause(".into()) {
         repairs.extend((1..=topology.etcd).map(|member| format!("recover(etcd({member}))")));
     }
     repairs.push(CANARY.to_owned());
@@ -81,7 +81,7 @@ fn repair_steps(topology: &ClusterTopology, steps: &[StormStep], at: Span) -> Ve
         repairs.into_iter().map(|source| StormStep::new(at, source)).collect();
     let changes_members =
         |step: &&StormStep| destroys_data(step) || step.source.starts_with("etcdctl(");
-    if let Some(member) = steps.iter().filter(changes_members).find_map(member_of) {
+    if let Some(member) = steps.iter().filter(changes_members).find_map(target_member) {
         let pause = Span::secs(6);
         repairs.extend(replace_member_steps(member, (at + pause, pause), false));
     }

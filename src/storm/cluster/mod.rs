@@ -1,12 +1,12 @@
 //! The `cluster` storm: workloads and users' actions under faults, checked against Kubernetes' own
 //! guarantees.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `topology` | machines and settings, and the smaller ones |
+//! | `topology` | machines and settings, and their shrinking |
 //! | `workloads` | the workloads and their manifests |
-//! | `steps` | faults, user actions and changes of etcd's members |
-//! | `ending` | the healing and the checks |
+//! | `steps` | faults, user actions and etcd membership changes |
+//! | `ending` | final repairs and checks |
 //! | `situations` | the rare situations |
 
 mod ending;

@@ -1,4 +1,4 @@
-//! The rare situations of a `cluster` storm, recognized in the facts of a run.
+//! Detects the rare situations of a `cluster` storm from a run's facts.
 
 use crate::api::well_known_constants::{DISRUPTION_TARGET, READY};
 use crate::api::{ConditionStatus, Kind, Node, Pod, PodPhase};
@@ -66,7 +66,7 @@ fn notes(run: &Run) -> impl Iterator<Item = &Note> {
     facts(run).filter_map(|kind| if let FactKind::Noted(note) = kind { Some(note) } else { None })
 }
 
-/// Every notable version of every pod.
+/// Iterates over the pod versions in the recorded object changes.
 fn pods(run: &Run) -> impl Iterator<Item = &Pod> {
     changes(run).filter_map(|change| change.either()?.as_kind::<Pod>()).map(AsRef::as_ref)
 }

@@ -1,4 +1,4 @@
-//! The faults, user actions and changes of etcd's members of a `cluster` storm.
+//! Generates the faults, user actions and etcd membership changes of a `cluster` storm.
 
 use std::sync::Arc;
 
@@ -28,7 +28,8 @@ pub(super) fn generate_steps(
     // At most one member per run loses its data or membership; two could lose quorum permanently.
     let victim = (topology.etcd >= 3).then(|| rng.between(1, topology.etcd));
     let fits = |step: &StormStep| {
-        let is_repairable = !destroys_data(step) || victim.is_some() && member_of(step) == victim;
+        let is_repairable =
+            !destroys_data(step) || victim.is_some() && target_member(step) == victim;
         is_repairable && step.end() <= START + time + MAX_FAULT_OVERRUN
     };
     let mix = FaultMix::new(rng, topology.clone(), fault_weight);
@@ -62,8 +63,8 @@ pub(super) fn destroys_data(step: &StormStep) -> bool {
     step.fault.as_ref().is_some_and(|fault| DESTROYS_DATA.contains(&fault.word()))
 }
 
-/// The member that a step names: `etcd(2)` or `etcd-2`.
-pub(super) fn member_of(step: &StormStep) -> Option<u64> {
+/// Parses the member ID from a step: `etcd(2)` or `etcd-2`.
+pub(super) fn target_member(step: &StormStep) -> Option<u64> {
     let (_, rest) = step.source.split_once("etcd(").or(step.source.split_once(" etcd-"))?;
     rest.get(..1)?.parse().ok()
 }

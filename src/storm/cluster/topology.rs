@@ -1,4 +1,4 @@
-//! The machines and settings of a `cluster_fields` storm.
+//! The machines and settings of a cluster storm.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use super::workloads::{self, StormWorkload};
 
 const ZONES: [&str; 3] = ["a", "b", "c"];
 
-/// CPU for the network plugin, DNS and the canary on each node \[m\].
+/// Millicores per node for the network plugin, DNS and the canary.
 const SYSTEM_CPU: u64 = 350;
 
 /// Settings with their probability in percent and their values. Most shorten long timeouts, so that they
@@ -36,7 +36,7 @@ pub(super) struct ClusterTopology {
     pub(super) external_etcd: bool,
     pub(super) workers: usize,
     zones: usize,
-    /// Whether etcd's heartbeats are five times as far apart. They are most of a run's events.
+    /// Whether etcd's heartbeat interval is five times longer. Heartbeats are most of a run's events.
     slow_heartbeats: bool,
     /// Entries of [`SETTINGS`]: the names and their value.
     settings: Vec<(&'static [&'static str], &'static str)>,
@@ -134,7 +134,7 @@ impl StormSetup for ClusterTopology {
         super::START
     }
 
-    fn ending(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase {
+    fn recovery_phase(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase {
         super::ending::build_ending(self, steps, timeout)
     }
 

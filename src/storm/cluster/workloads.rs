@@ -40,7 +40,7 @@ pub(super) struct StormWorkload {
     pub(super) replicas: u64,
     /// The CPU request per pod, in millicores.
     pub(super) cpu: u64,
-    extras: Vec<WorkloadFeature>,
+    features: Vec<WorkloadFeature>,
 }
 
 /// A workload's name, kind, probability in percent, and features with their probabilities.
@@ -88,15 +88,15 @@ const TEMPLATES: &[Template] = &[
 ];
 
 pub(super) fn generate(rng: &mut Stream) -> Vec<StormWorkload> {
-    let instantiate = |(name, shape, share, extras): &Template| {
-        let mut extras: Vec<WorkloadFeature> = extras
+    let instantiate = |(name, shape, share, features): &Template| {
+        let mut features: Vec<WorkloadFeature> = features
             .iter()
             .filter(|(_, share)| with_probability(rng, *share))
             .map(|entry| entry.0)
             .collect();
         // The Eviction API refuses a pod with two budgets.
-        if extras.contains(&WorkloadFeature::MinAvailable) {
-            extras.retain(|feature| *feature != WorkloadFeature::MaxUnavailable);
+        if features.contains(&WorkloadFeature::MinAvailable) {
+            features.retain(|feature| *feature != WorkloadFeature::MaxUnavailable);
         }
         let (replicas, cpu) = match shape {
             StormWorkloadKind::Deployment => (rng.between(2, 5), one_of(rng, [200, 300, 500])),
@@ -110,7 +110,7 @@ pub(super) fn generate(rng: &mut Stream) -> Vec<StormWorkload> {
             shape: *shape,
             replicas,
             cpu,
-            extras,
+            features,
         })
     };
     TEMPLATES.iter().filter_map(instantiate).collect()
@@ -140,7 +140,7 @@ fn indented(text: &str, depth: usize) -> String {
 
 impl StormWorkload {
     pub(super) fn has(&self, extra: WorkloadFeature) -> bool {
-        self.extras.contains(&extra)
+        self.features.contains(&extra)
     }
 
     /// The lowercase kind, as used by kubectl.
@@ -179,12 +179,13 @@ impl StormWorkload {
 
     pub(super) fn shrink_candidates(&self) -> Vec<StormWorkload> {
         let without = |extra: &WorkloadFeature| {
-            let extras = self.extras.iter().copied().filter(|feature| feature != extra).collect();
-            StormWorkload { extras, ..self.clone() }
+            let features =
+                self.features.iter().copied().filter(|feature| feature != extra).collect();
+            StormWorkload { features, ..self.clone() }
         };
         let fewer = (self.replicas > 1)
             .then(|| StormWorkload { replicas: self.replicas - 1, ..self.clone() });
-        self.extras.iter().map(without).chain(fewer).collect()
+        self.features.iter().map(without).chain(fewer).collect()
     }
 
     /// The workload's entry in the scenario's `images`.

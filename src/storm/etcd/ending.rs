@@ -1,7 +1,7 @@
 //! The final phase of an `etcd` storm: recovery and liveness checks.
 //!
-//! A majority must serve on its own before the others return: a returning member can end a livelock
-//! by chance, and so hide it.
+//! A majority must make progress before the other members restart, because a restarting member can break a
+//! livelock and hide it.
 //! Source: tigerbeetle/tigerbeetle:src/vopr.zig, `transition_to_liveness_mode`.
 
 use crate::kernel::{OrderedSet, Span};
@@ -20,16 +20,16 @@ const LEADER_STABILITY: &str = "leader-stability";
 /// Lets a step take effect before a check begins.
 const SETTLE_DELAY: Span = Span::millis(100);
 
-/// The ending so far; its `until` is the time of the next step.
-struct EndingBuilder {
+/// Builds the recovery phase. Its `until` is the time of the next step.
+struct RecoveryBuilder {
     ending: RecoveryPhase,
-    /// How long a check waits.
+    /// The timeout of each check.
     window: Span,
-    /// The time for a command of `etcdctl`.
+    /// The time allowed for an `etcdctl` command.
     pause: Span,
 }
 
-pub(super) fn build_ending(
+pub(super) fn build_recovery_phase(
     topology: &EtcdTopology,
     steps: &[StormStep],
     timeout: ConvergenceTimeout,
@@ -40,13 +40,14 @@ pub(super) fn build_ending(
         ConvergenceTimeout::Long => (Span::secs(60), Span::secs(8)),
     };
     let ending = RecoveryPhase { steps: Vec::new(), checks: Vec::new(), until: faults_end };
-    let mut phases = EndingBuilder { ending, window, pause };
+    let mut phases = RecoveryBuilder { ending, window, pause };
     let destroyed: OrderedSet<u64> = steps.iter().filter_map(destroyed_member).collect();
     let touched: OrderedSet<u64> =
         steps.iter().filter_map(|step| destroyed_member(step).or(changed_member(step))).collect();
     let is_resized = touched.iter().any(|member| !topology.minority().contains(member));
-    // A cluster of two can stall for good when one leaves: `scenarios/raft/leader-removes-itself.ron`.
-    // And where the shrinker has taken members away, those with data need not be a quorum any more.
+    // A two-member cluster can stall permanently when one leaves:
+    // `scenarios/raft/leader-removes-itself.ron`. After shrinking, the members with data may also no longer
+    // form a quorum.
     let keeps_two = touched.iter().all(|member| member + 2 <= topology.members);
     if is_resized && !(keeps_two && destroyed.is_empty()) {
         return RecoveryPhase { until: faults_end + window, ..phases.ending };
@@ -63,9 +64,9 @@ pub(super) fn build_ending(
     }
     phases.eventually(CONVERGENCE, "all([etcd(converged), etcd(serving)])");
     phases.check_members_rejoined(topology, &touched);
-    // Without pre-vote a member that returns does depose the leader, in etcd too.
-    if let Some(deaf) = topology.isolated_member.filter(|_| has_minority && topology.pre_vote) {
-        phases.check_one_way_partition(topology, deaf);
+    // Without pre-vote, a rejoining member disrupts the leader, as in real etcd.
+    if let Some(isolated) = topology.isolated_member.filter(|_| has_minority && topology.pre_vote) {
+        phases.check_one_way_partition(topology, isolated);
     }
     let mut ending = phases.ending;
     let duration = ending.until.saturating_sub(faults_end);
@@ -83,7 +84,7 @@ fn step_end(step: &StormStep) -> Span {
     if step.fault.is_some() { step.end() + after.unwrap_or_default() } else { step.at }
 }
 
-impl EndingBuilder {
+impl RecoveryBuilder {
     fn push_step(&mut self, source: String) {
         self.ending.steps.push(StormStep::new(self.ending.until, source));
     }
@@ -93,7 +94,7 @@ impl EndingBuilder {
         self.ending.until += self.pause;
     }
 
-    /// Waits for a window in which a predicate must come true.
+    /// Adds a check that `predicate` becomes true within the timeout.
     fn eventually(&mut self, property: &'static str, predicate: &str) {
         let (from, within) =
             (self.ending.until + SETTLE_DELAY, self.window.saturating_sub(SETTLE_DELAY));
@@ -111,15 +112,15 @@ impl EndingBuilder {
 
     /// A paused member handles SIGTERM on resume, possibly after the step's `for` has elapsed.
     fn restart_stopped(&mut self, topology: &EtcdTopology, steps: &[StormStep]) {
-        let has = |word: &str| steps.iter().any(|step| step.source.starts_with(word));
-        if has("stop_member") && has("pause") {
+        let has_step = |word: &str| steps.iter().any(|step| step.source.starts_with(word));
+        if has_step("stop_member") && has_step("pause") {
             self.ending.until += SETTLE_DELAY;
             (1..=topology.members)
                 .for_each(|member| self.push_step(format!("recover({})", etcd_target(member))));
         }
     }
 
-    /// The members whose data is destroyed stay down, and in an outage the whole minority.
+    /// Members that lost their data stay down. In an outage, the whole minority stays down.
     fn check_majority_progress(&mut self, topology: &EtcdTopology, destroyed: &OrderedSet<u64>) {
         for member in topology.minority() {
             if destroyed.contains(&member) {
@@ -184,8 +185,8 @@ impl EndingBuilder {
     /// not disrupt the new leader.
     ///
     /// Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), 6.2 and 9.6.
-    fn check_one_way_partition(&mut self, topology: &EtcdTopology, deaf: IsolatedRole) {
-        if deaf == IsolatedRole::Leader {
+    fn check_one_way_partition(&mut self, topology: &EtcdTopology, isolated: IsolatedRole) {
+        if isolated == IsolatedRole::Leader {
             self.etcdctl("move-leader etcd-1");
         }
         let others = format_member_list(&(2..=topology.members).collect::<Vec<_>>());

@@ -1,6 +1,6 @@
 //! Fault patterns for processes, disks, clocks and the network.
 //!
-//! Durations are in hundredths of the election timeout.
+//! Durations are percentages of the election timeout.
 
 use crate::kernel::Span;
 use crate::storm::draw::{one_of, with_probability};
@@ -23,7 +23,7 @@ pub(super) const NETWORK_PATTERNS: &[(FaultPattern, usize)] = &[
     (partition, 4),
     (flapping, 2),
     (slow_links, 3),
-    (disturbed_messages, 2),
+    (message_faults, 2),
     (fault_each_new_leader, 4),
     (slow_election, 4),
     (one_way_isolated_leader, 4),
@@ -102,7 +102,7 @@ fn maintenance(schedule: &mut FaultSchedule<'_>) {
     }
 }
 
-/// The arguments of a partition. Members on neither side are a bridge between the two.
+/// Generates partition arguments. Members on neither side can reach both sides.
 fn random_partition(schedule: &mut FaultSchedule<'_>) -> String {
     let first = schedule.random_member();
     let second = schedule.random_peer(first);
@@ -120,7 +120,7 @@ fn random_partition(schedule: &mut FaultSchedule<'_>) -> String {
     with_random_direction(schedule, &format_member_list(&left), &format_member_list(&right))
 }
 
-/// Cuts both directions, or one of them.
+/// Randomly makes the partition one-way or two-way.
 fn with_random_direction(schedule: &mut FaultSchedule<'_>, left: &str, right: &str) -> String {
     match schedule.rng.below(4) {
         0 => format!("{left}, {right}, one_way: true"),
@@ -164,13 +164,13 @@ fn slow_links(schedule: &mut FaultSchedule<'_>) {
     }
 }
 
-fn disturbed_messages(schedule: &mut FaultSchedule<'_>) {
+fn message_faults(schedule: &mut FaultSchedule<'_>) {
     let (target, duration) = (schedule.random_target(), schedule.random_duration(300, 1_500));
-    disturb_messages(schedule, Some(&target), duration);
+    duplicate_or_reorder(schedule, Some(&target), duration);
 }
 
 /// Duplicates or reorders the Raft messages of one member, or of all.
-pub(super) fn disturb_messages(
+pub(super) fn duplicate_or_reorder(
     schedule: &mut FaultSchedule<'_>,
     target: Option<&str>,
     duration: Span,
@@ -194,7 +194,7 @@ fn fault_each_new_leader(schedule: &mut FaultSchedule<'_>) {
     }
 }
 
-/// An election over slow links, so that it has several candidates, while its voters restart.
+/// Slows the links so that an election has several candidates, and restarts voters during it.
 fn slow_election(schedule: &mut FaultSchedule<'_>) {
     let duration = schedule.random_duration(500, 800);
     schedule.reserve_time(duration);
@@ -240,8 +240,8 @@ pub(super) fn paused_leader(schedule: &mut FaultSchedule<'_>) {
     schedule.fault_for("pause", LEADER, (200, 400));
 }
 
-/// Two members are cut off in turn, while the others catch up slowly, so that each of the two leads
-/// with entries of earlier terms that no quorum has.
+/// Isolates two members alternately while the others catch up slowly, so that each becomes leader with
+/// uncommitted entries from earlier terms.
 ///
 /// Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 8.
 pub(super) fn alternating_leaders(schedule: &mut FaultSchedule<'_>) {

@@ -1,4 +1,4 @@
-//! The patterns that change the members or destroy their data. All but `resize` touch only the minority.
+//! Fault patterns that change membership or destroy data. All except `resize` affect only the minority.
 
 use crate::kernel::Span;
 use crate::storm::draw::{one_of, with_probability};
@@ -110,7 +110,7 @@ pub(super) fn resize(schedule: &mut FaultSchedule<'_>) {
     }
 }
 
-/// Two administrators change the members at the same time.
+/// Runs two membership changes concurrently.
 fn simultaneous_changes(schedule: &mut FaultSchedule<'_>) {
     schedule.now = schedule.now.max(HEALTHY_AT);
     let members = [random_minority_member(schedule), random_minority_member(schedule)];

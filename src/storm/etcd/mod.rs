@@ -3,14 +3,14 @@
 //!
 //! Source: etcd-io/etcd:tests/robustness; tigerbeetle/tigerbeetle:src/vopr.zig.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `topology` | members and settings, and the smaller ones |
-//! | `schedule` | a run's load and its mix of patterns |
-//! | `faults` | the patterns of faults |
-//! | `membership` | the patterns that change or destroy members |
-//! | `ending` | the healing and the checks of liveness |
-//! | `situations` | the rare situations |
+//! | `topology` | members, settings and shrink candidates |
+//! | `schedule` | the client load and the choice of fault patterns |
+//! | `faults` | fault patterns |
+//! | `membership` | membership changes and data loss |
+//! | `ending` | recovery and liveness checks |
+//! | `situations` | detection of rare situations |
 
 mod ending;
 mod faults;

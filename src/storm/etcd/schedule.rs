@@ -1,4 +1,4 @@
-//! The steps of an `etcd_target` storm: a client load, and episodes of a few patterns of faults.
+//! Generates the steps of an etcd storm: a client load and a sequence of fault patterns.
 //!
 //! Each run enables only some patterns, so that they interact more often and with less interference than in a
 //! uniform mix.
@@ -11,10 +11,10 @@ use crate::storm::plan::StormStep;
 use super::topology::EtcdTopology;
 use super::{START, faults, membership};
 
-/// Writes the steps of one episode.
+/// Adds the steps of one fault pattern to the schedule.
 pub(super) type FaultPattern = fn(&mut FaultSchedule<'_>);
 
-/// The steps so far, and the time of the next.
+/// Builds the list of steps. `now` is the time of the next step.
 pub(super) struct FaultSchedule<'s> {
     pub(super) rng: &'s mut Stream,
     pub(super) topology: &'s EtcdTopology,
@@ -70,7 +70,7 @@ pub(super) fn generate_steps(
     }
     if topology.members >= 2 && with_probability(schedule.rng, 25) {
         schedule.now = START;
-        faults::disturb_messages(&mut schedule, None, time);
+        faults::duplicate_or_reorder(&mut schedule, None, time);
     }
     if topology.members >= 3 && with_probability(schedule.rng, 25) {
         faults::end_without_a_leader(&mut schedule);
@@ -160,7 +160,7 @@ impl FaultSchedule<'_> {
         choose(self.rng, &others).copied().unwrap_or(member)
     }
 
-    /// The leader, or a member by its number.
+    /// Picks either the leader or a specific member.
     pub(super) fn random_target(&mut self) -> String {
         if with_probability(self.rng, 40) {
             LEADER.to_owned()
@@ -202,7 +202,7 @@ pub(super) fn etcd_target(member: u64) -> String {
     format!("etcd({member})")
 }
 
-/// One side of a partition.
+/// Formats one side of a partition.
 pub(super) fn format_member_list(members: &[u64]) -> String {
     let targets: Vec<String> = members.iter().copied().map(etcd_target).collect();
     format!("[{}]", targets.join(", "))

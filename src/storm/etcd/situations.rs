@@ -1,4 +1,4 @@
-//! The rare situations of an `etcd` storm. The checks of etcd's properties recognize most of them.
+//! The rare situations of an `etcd` storm. Most are detected by the etcd invariant checks.
 
 use crate::lab::Run;
 use crate::observe::{FactKind, Situation};
@@ -7,14 +7,14 @@ use crate::texts::LocalizedText;
 use crate::wire::Note;
 
 macro_rules! situations {
-    ($($seen:ident $tr:literal $en:literal;)+ @own $($name:literal $own_tr:literal $own_en:literal $is_reached:expr;)+) => {
+    ($($observed:ident $tr:literal $en:literal;)+ @extra $($name:literal $extra_tr:literal $extra_en:literal $is_reached:expr;)+) => {
         pub(super) const ALL: &[RareSituation] = &[
             $(RareSituation {
-                name: Situation::$seen.name(),
+                name: Situation::$observed.name(),
                 text: LocalizedText { tr: $tr, en: $en },
-                is_reached: |run| run.reached_situations().contains(&Situation::$seen),
+                is_reached: |run| run.reached_situations().contains(&Situation::$observed),
             },)+
-            $(RareSituation { name: $name, text: LocalizedText { tr: $own_tr, en: $own_en }, is_reached: $is_reached },)+
+            $(RareSituation { name: $name, text: LocalizedText { tr: $extra_tr, en: $extra_en }, is_reached: $is_reached },)+
         ];
     };
 }
@@ -36,17 +36,17 @@ situations! {
     TimedOutWriteApplied "başarısız görünen bir yazma uygulandı" "a write that had failed took effect";
     StaleSerializableRead "yerel bir okuma bayat çıktı" "a serializable read was stale";
     TxnConflict "bir işlemin karşılaştırması tutmadı" "a transaction's comparison failed";
-    @own
+    @extra
     "learner-promoted" "yeni bir üye oy hakkı kazandı" "a learner was promoted to a voter"
-        |run| members_after(run, "promote").next().is_some();
+        |run| member_counts_after(run, "promote").next().is_some();
     "single-member-grown" "tek üyeli kümeye ikinci bir üye eklendi" "a cluster of one member got a second one"
-        |run| members_after(run, "add").any(|members| members == 2);
+        |run| member_counts_after(run, "add").any(|members| members == 2);
     "log-repaired" "bir üye yarım kalmış bir yazmayı onardı" "a member repaired a torn write"
         |run| has_fault_note(run, "log_repaired");
 }
 
-/// How many members each successful `etcdctl member VERB` has listed.
-fn members_after(run: &Run, verb: &str) -> impl Iterator<Item = usize> {
+/// The member count in the output of each successful `etcdctl member VERB`.
+fn member_counts_after(run: &Run, verb: &str) -> impl Iterator<Item = usize> {
     let start = format!("etcdctl member {verb}");
     let answers = run.seen().into_iter().flat_map(|observation| observation.answers.iter());
     let matching = answers.filter(move |(command, _)| command.starts_with(&start));
@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_situation_of_the_checks_is_listed() {
+    fn all_detected_situations_are_listed() {
         assert!(
             Situation::ALL
                 .iter()

@@ -91,9 +91,9 @@ impl StormSetup for EtcdTopology {
         settings.extend(
             (!self.advances_ticks).then(|| ("initial-election-tick-advance", "false".into())),
         );
-        if let Some((count, kept)) = self.snapshots {
+        if let Some((count, catchup)) = self.snapshots {
             settings.push(("snapshot-count", count.to_string()));
-            settings.push(("snapshot-catchup-entries", kept.to_string()));
+            settings.push(("snapshot-catchup-entries", catchup.to_string()));
         }
         if let Some((bytes, messages)) = self.flow_limits {
             settings.push(("raft.max_size_per_msg", bytes.to_string()));
@@ -114,8 +114,8 @@ impl StormSetup for EtcdTopology {
         START
     }
 
-    fn ending(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase {
-        super::ending::build_ending(self, steps, timeout)
+    fn recovery_phase(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase {
+        super::ending::build_recovery_phase(self, steps, timeout)
     }
 
     fn shrink_candidates(&self) -> Vec<Arc<dyn StormSetup>> {

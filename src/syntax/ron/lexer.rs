@@ -53,7 +53,7 @@ pub(super) fn tokenize(
     lexer.skip_attributes();
     let mut tokens = Vec::new();
     while lexer.errors < limits::DOCUMENT_ERRORS {
-        lexer.skip_blank();
+        lexer.skip_trivia();
         let token = lexer.token();
         if tokens.len() == limits::RON_TOKENS {
             let long = Diagnostic::error(
@@ -78,7 +78,7 @@ struct Lexer<'t, 'd> {
     id: FileId,
     diagnostics: &'d mut Diagnostics,
     errors: usize,
-    /// The codes of causes that are reported once for the whole text.
+    /// The diagnostic codes already reported, for errors that are reported once per file.
     reported_codes: Vec<&'static str>,
 }
 
@@ -108,7 +108,7 @@ impl<'t> Lexer<'t, '_> {
         self.report_once(ch.and_then(|ch| lookalike_characters::error(ch, (self.id, at))));
     }
 
-    /// A text that opens with a curly quote is read up to the next quote of any kind.
+    /// Lexes a string that starts with a curly quote, up to the next quote of any kind.
     fn curly_string(&mut self, start: usize) -> RonTokenKind {
         self.report_lookalike(start);
         let rest = self.rest();
@@ -127,7 +127,7 @@ impl<'t> Lexer<'t, '_> {
     /// Skips leading attributes such as `#![enable(implicit_some)]`.
     fn skip_attributes(&mut self) {
         loop {
-            self.skip_blank();
+            self.skip_trivia();
             if !self.rest().starts_with("#!") {
                 return;
             }
@@ -136,8 +136,8 @@ impl<'t> Lexer<'t, '_> {
         }
     }
 
-    /// White space and comments; block comments may be nested.
-    fn skip_blank(&mut self) {
+    /// Skips whitespace and comments. Block comments may be nested.
+    fn skip_trivia(&mut self) {
         loop {
             let rest = self.rest();
             let blank = rest.len() - rest.trim_start().len();
@@ -262,7 +262,7 @@ impl<'t> Lexer<'t, '_> {
             '0' => Some('\0'),
             '\\' | '"' | '\'' => Some(ch),
             'x' => self.code_point(2),
-            'u' => self.unicode(),
+            'u' => self.unicode_escape(),
             _ => None,
         };
         match plain {
@@ -276,7 +276,7 @@ impl<'t> Lexer<'t, '_> {
         }
     }
 
-    /// Exactly `digits` hexadecimal digits.
+    /// Parses exactly `digits` hexadecimal digits.
     fn code_point(&mut self, digits: usize) -> Option<char> {
         let hex = self.rest().get(..digits)?;
         let ch = u32::from_str_radix(hex, 16).ok().and_then(char::from_u32)?;
@@ -284,8 +284,8 @@ impl<'t> Lexer<'t, '_> {
         Some(ch)
     }
 
-    /// `\u{11f}`.
-    fn unicode(&mut self) -> Option<char> {
+    /// Parses an escape such as `\u{11f}`.
+    fn unicode_escape(&mut self) -> Option<char> {
         let inner = self.rest().strip_prefix('{')?;
         let end = inner.bytes().take(7).position(|byte| byte == b'}')?;
         let ch = u32::from_str_radix(&inner[..end], 16).ok().and_then(char::from_u32)?;

@@ -155,9 +155,9 @@ impl RonParser<'_> {
             RonTokenKind::Bad => return,
         };
         let location = SourceLocation { file: self.id, span: self.span() };
-        let wrong = Diagnostic::error(&ron_syntax::RON_UNEXPECTED, location);
+        let error = Diagnostic::error(&ron_syntax::RON_UNEXPECTED, location);
         self.diagnostics
-            .push(wrong.arg("expected", Arg::Words(expected.pair())).arg("found", found));
+            .push(error.arg("expected", Arg::Words(expected.pair())).arg("found", found));
     }
 
     fn word(&mut self, word: String, span: Span) -> Option<SyntaxNode> {
@@ -188,9 +188,9 @@ impl RonParser<'_> {
         Some(open)
     }
 
-    /// Steps to the next item: over a comma, or to the end of the bracket.
+    /// Advances past the next comma or the closing bracket.
     ///
-    /// Returns `false` when the bracket is closed (or will never be).
+    /// Returns `false` if the bracket is closed or unterminated.
     fn advance_to_next_item(&mut self, open: Span, close: char) -> bool {
         match self.peek().clone() {
             RonTokenKind::Comma => {
@@ -241,11 +241,11 @@ impl RonParser<'_> {
             && stray(&ch)
         {
             let location = SourceLocation { file: self.id, span: self.span() };
-            let wrong = Diagnostic::error(&ron_syntax::RON_MISMATCH, location)
+            let error = Diagnostic::error(&ron_syntax::RON_MISMATCH, location)
                 .arg("expected", close.to_string())
                 .arg("found", ch.to_string())
                 .also(opened, SecondaryLabel::OpenedHere);
-            self.diagnostics.push(wrong);
+            self.diagnostics.push(error);
             self.next();
             return;
         }
@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn every_form_of_ron_is_read() {
+    fn parses_all_ron_value_types() {
         let text = r##"#![enable(implicit_some)]
             // a comment /* not nested */
             Scenario(

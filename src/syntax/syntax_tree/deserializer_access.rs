@@ -125,7 +125,7 @@ impl<'n> de::MapAccess<'n> for MapReader<'n, '_, '_> {
     }
 }
 
-/// Start, end and value of one node, for `Spanned`.
+/// Yields a node's start offset, end offset and value, for `Spanned`.
 pub(super) struct SpannedItems<'n, 'p, 't> {
     span: Span,
     step: usize,
@@ -304,7 +304,7 @@ impl<'n> de::Deserializer<'n> for KeyReader<'n> {
     }
 }
 
-/// Start, end and text of a key, for `Spanned`.
+/// Yields a key's start offset, end offset and text, for `Spanned`.
 struct SpannedKey<'n> {
     step: usize,
     key: KeyReader<'n>,

@@ -29,7 +29,7 @@ pub struct SyntaxNode {
     pub value: Value,
 }
 
-/// The forms a value can have; RON has all of them, YAML the first seven.
+/// A parsed value. RON uses all variants; YAML uses the first seven.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Value {
     /// Null (`null`, `~` or an empty YAML value; `()` in RON).
@@ -38,7 +38,7 @@ pub enum Value {
     Bool(bool),
     /// A signed or unsigned 64-bit integer.
     Int(i128),
-    /// Any other number.
+    /// A floating-point number.
     Float(f64),
     /// A string.
     Str(String),
@@ -64,7 +64,7 @@ pub struct Identifier {
     pub span: Span,
 }
 
-/// A key with its value.
+/// A key-value pair.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MapEntry {
     /// The key; empty for a positional argument.

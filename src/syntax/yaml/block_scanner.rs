@@ -13,7 +13,7 @@ use crate::limits;
 use crate::source::Span;
 
 /// YAML allows a key without `?` to have 1,024 characters.
-const KEY_BYTES_MAX: usize = 1000;
+const MAX_KEY_BYTES: usize = 1000;
 
 /// The scan position and the events produced so far.
 ///
@@ -171,7 +171,7 @@ impl<'t> Scanner<'t> {
             return None;
         }
         let is_key = self.byte(end) == b':' && self.is_separator(end + 1);
-        (is_key && end - self.pos <= KEY_BYTES_MAX).then_some(end)
+        (is_key && end - self.pos <= MAX_KEY_BYTES).then_some(end)
     }
 
     fn can_start_plain_scalar(&self) -> bool {

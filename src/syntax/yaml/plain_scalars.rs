@@ -23,7 +23,7 @@ pub(super) fn resolve_plain_scalar(text: &str) -> Option<Value> {
     })
 }
 
-/// A value as the key of a JSON object; `None` for a list, a mapping and null.
+/// Converts a value to a JSON object key. Returns `None` for lists, mappings and null.
 ///
 /// Source: kubernetes-sigs/yaml:yaml.go `convertToJSONableObject`.
 pub(super) fn to_json_key(value: &Value) -> Option<String> {
@@ -41,7 +41,7 @@ pub(super) fn to_json_key(value: &Value) -> Option<String> {
     }
 }
 
-/// Go's format `g` with the precision of 32 bits.
+/// Formats like Go's `g` format with 32-bit precision.
 fn format_float_key(number: f64) -> Option<String> {
     let short: f32 = number.to_string().parse().ok()?;
     let scientific = format!("{short:e}");

@@ -332,7 +332,7 @@ impl<'t> TreeBuilder<'t> {
         Ok(())
     }
 
-    /// Counts a copy of a value against the limit of the file.
+    /// Deducts a copied value from the file's copy budget.
     fn charge_copy(&mut self, size: ExpandedSize, span: Span) -> Result<(), usize> {
         self.copy_budget =
             self.copy_budget.and_then(|budget| budget.checked_sub(size.memory_bytes()));

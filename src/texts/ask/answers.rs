@@ -1,4 +1,4 @@
-//! The sentences of the answers of `prova ask`.
+//! Answer messages of `prova ask`.
 
 crate::texts! {
     /// The summary that follows "Yes" or "No".
@@ -235,7 +235,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Notes of an answer, and of the expectations of its scenario.
+    /// Notes for an answer and for its scenario's expectations.
     pub enum AnswerNoteText {
         KeepsServing { tr: "{object} hep hazır bir poda sahip", en: "{object} keeps a ready pod" },
         ServesElsewhere {
@@ -315,7 +315,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The changes that may help.
+    /// Suggested fixes.
     pub enum RemedyText {
         Nodes { tr: "{count} düğüm ekleyin (örnek: {likes})", en: "add {count} node(s) like {likes}" },
         LikeInZone { tr: "{node}, ama {zone} bölgesinde", en: "{node}, but in zone {zone}" },

@@ -1,7 +1,7 @@
-//! The help, the errors, the questions, the labels and the assumptions of `prova ask`.
+//! Help, errors, questions, labels and assumptions of `prova ask`.
 
 crate::texts! {
-    /// The help and the errors.
+    /// Help and error messages.
     pub enum AskCommandText {
         About {
             tr: "kümenizin dökümüne hazır sorular sorar; yanıtı, nedenini ve çaresini söyler",
@@ -144,7 +144,6 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The questions.
     pub enum AskQuestionText {
         LoseNode {
             tr: "bir düğüm giderse hangi iş yükleri ne kadar süre durur?",

@@ -4,7 +4,6 @@
 pub use crate::aliases::dashboard_exercise_panel::*;
 
 crate::texts! {
-    /// The task panel, its questions and notices.
     pub enum ExercisePanelText {
         Name { tr: "Görev", en: "Task" },
         Head { tr: "{id} · {title}", en: "{id} · {title}" },

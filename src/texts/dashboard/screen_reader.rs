@@ -1,4 +1,4 @@
-//! Screen reader sentences for what a page conveys visually.
+//! Screen reader descriptions of visual content.
 
 #[doc(hidden)]
 pub use crate::aliases::dashboard_screen_reader::*;

@@ -18,7 +18,7 @@ fn sample(name: &str) -> StoredFiles {
     serde_json::from_str(&text).expect("a JSON object of strings")
 }
 
-/// Opens a link as a reader does who confirms the notice about another version.
+/// Opens a link and confirms the version mismatch notice.
 fn open_link(name: &str) -> TestPage {
     let mut page = TestPage::open(&sample("links.json")[name]);
     if page.frame["run"].is_null() {

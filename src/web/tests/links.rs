@@ -65,7 +65,7 @@ fn downloaded_and_stored_sessions_replay_to_the_same_digest() {
 }
 
 #[test]
-fn a_session_of_the_installed_program_opens_with_the_files_that_it_names() {
+fn cli_session_opens_with_its_referenced_files() {
     let session = r#"(title: "t", until: "30s", apply: ["../mine.yaml", "../scenarios/manifests/shop/cache.yaml"])"#;
     let files = [upload("oturum.ron", session)];
     let mut page = TestPage::open("home");
@@ -197,7 +197,7 @@ fn link_stops_at_the_step_limit_with_a_warning() {
 }
 
 #[test]
-fn stop_ends_the_seek_of_a_link() {
+fn stop_cancels_a_link_seek() {
     let link = text_fragment(r#"(title: "t", until: "24h")"#) + "&at=86000s";
     let mut page = TestPage::start(StoredFiles::new(), &link, None);
     page.call(&json!({"dashboard": {"input": "stop"}}));
@@ -206,7 +206,7 @@ fn stop_ends_the_seek_of_a_link() {
 }
 
 #[test]
-fn the_link_of_a_figure_names_its_version_and_opens() {
+fn figure_link_includes_its_version_and_opens() {
     let spec =
         json!({"scenario": "first-pod", "kind": "map", "from": 0, "until": 20_000, "pace": 1_000});
     let request = json!({"figure": {"spec": spec, "at": 10_000}}).to_string();

@@ -1,4 +1,4 @@
-//! The browser's host, driven natively through the requests that a page sends.
+//! Native tests of the browser host, driven by page requests.
 
 mod compatibility;
 mod links;

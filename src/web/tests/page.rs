@@ -1,4 +1,4 @@
-//! A page without a browser: it keeps the stored files, the last frame and the outputs.
+//! A fake browser page that records stored files, the last frame and outputs.
 
 use std::collections::BTreeMap;
 

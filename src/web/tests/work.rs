@@ -1,4 +1,4 @@
-//! The learner's work: exercises, kubectl's files, and the stored progress.
+//! Tests of exercises, kubectl file access and stored progress.
 
 use prova_course::learner_progress::parse;
 use prova_course::lesson_progress::LessonProgress;
@@ -186,7 +186,7 @@ fn a_session_too_large_to_store_warns_once_and_is_at_risk_until_downloaded() {
 }
 
 #[test]
-fn an_exported_typed_manifest_is_imported() {
+fn exported_editor_manifest_can_be_imported() {
     let mut page = TestPage::open("home");
     page.send(json!({"import": [upload("manifest.yaml", MANIFEST)]}));
     assert_eq!(page.files["manifest.yaml"], MANIFEST);

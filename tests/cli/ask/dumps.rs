@@ -170,7 +170,8 @@ pub(super) fn upgrade_cluster() -> Dump {
     dump
 }
 
-/// Three zones. `payments` and `search` run in one of them, to which `payments` is tied; `web` must spread.
+/// Three zones. `payments` and `search` run in one zone, `payments` is pinned to it, and `web` has a spread
+/// constraint.
 pub(super) fn three_zone_cluster() -> Dump {
     let mut dump = Dump::with_nodes(&[("a-1", "a"), ("b-1", "b"), ("b-2", "b"), ("c-1", "c")]);
     dump.deployment(("payments", "1"), &["b-1", "b-2"], &json!({"nodeSelector": {"pool": "b"}}));

@@ -1,4 +1,4 @@
-//! The formats and the errors of `prova ask`, and its page of the manual.
+//! Tests the output formats, errors and manual page of `prova ask`.
 
 use std::path::PathBuf;
 
@@ -12,8 +12,13 @@ use crate::{code, err, out, prova};
 fn full_report_is_turkish_and_independent_of_thread_count() {
     let dir = dir_with_dump("whole", &two_node_cluster());
     let report = |threads| prova(&["ask", "dump.json", "--seeds", "1", "--threads", threads], &dir);
-    let one = report("1");
-    assert_eq!((code(&one), out(&one)), (1, out(&report("3"))), "{}", err(&one));
+    let single_thread = report("1");
+    assert_eq!(
+        (code(&single_thread), out(&single_thread)),
+        (1, out(&report("3"))),
+        "{}",
+        err(&single_thread)
+    );
     for part in [
         "düğümünün",
         "bölgesinin kaybına",
@@ -21,9 +26,13 @@ fn full_report_is_turkish_and_independent_of_thread_count() {
         "çıkarılabilir",
         "Varsayımlar",
     ] {
-        assert!(out(&one).contains(part), "no `{part}` in\n{}", out(&one));
+        assert!(out(&single_thread).contains(part), "no `{part}` in\n{}", out(&single_thread));
     }
-    assert!(!out(&one).contains(CANARY) && !out(&one).contains('{'), "{}", out(&one));
+    assert!(
+        !out(&single_thread).contains(CANARY) && !out(&single_thread).contains('{'),
+        "{}",
+        out(&single_thread)
+    );
 }
 
 #[test]
@@ -49,7 +58,7 @@ fn names_from_the_dump_are_escaped_in_every_format() {
 }
 
 #[test]
-fn no_input_is_copied_and_no_foreign_file_is_overwritten() {
+fn input_is_not_copied_and_unrelated_files_are_not_overwritten() {
     let dir = dir_with_dump("piped", &two_node_cluster());
     let mut command = crate::program::command();
     command.args("ask - remove-nodes --keep kept".split(' ')).current_dir(&dir);
@@ -69,7 +78,7 @@ fn fits_errors_show_the_location_but_not_the_value() {
             "apiVersion: v1\nkind: Pod\nmetadata: {{name: a}}\nspec:\n  containers:\n  - {{name: a, image: a, env: [{env}]}}\n"
         )
     };
-    for (text, secret, shown) in [
+    for (text, secret, expected) in [
         (pod(&format!("{{name: A, value: {CANARY}, nmae: B}}")), CANARY, "nmae"),
         (pod(&format!("{{name: A, value: \"{CANARY}}}")), CANARY, ""),
         (pod("{name: A, value: 918273645}"), "918273645", ""),
@@ -78,7 +87,7 @@ fn fits_errors_show_the_location_but_not_the_value() {
         let output = run_in_english("ask dump.json fits new.yaml", &dir);
         let printed = out(&output) + &err(&output);
         assert!(
-            code(&output) == 3 && printed.contains("new.yaml:") && printed.contains(shown),
+            code(&output) == 3 && printed.contains("new.yaml:") && printed.contains(expected),
             "{printed}"
         );
         assert!(!printed.contains(secret), "{printed}");
@@ -105,9 +114,9 @@ fn full_report_drains_a_pool_that_has_a_replacement() {
 fn bad_input_is_reported_with_a_location_or_hint() {
     let dir = dir_with_dump("errors", &two_node_cluster());
     let shop = include_str!("../../../scenarios/dumps/shop.yaml");
-    let whole = two_node_cluster().text();
+    let dump = two_node_cluster().text();
     for (name, text) in [
-        ("cut.json", &whole[..whole.rfind(CANARY).unwrap() + CANARY.len()]),
+        ("cut.json", &dump[..dump.rfind(CANARY).unwrap() + CANARY.len()]),
         ("cut.yaml", &shop[..shop.rfind("- apiVersion").unwrap()]),
         ("foreign.yaml", &format!("password: {CANARY}\n")),
         ("nodes.json", &Dump::with_nodes(&[("n-1", "a")]).text()),

@@ -1,4 +1,4 @@
-//! `prova ask`: the answers, the scenarios that it keeps, and its formats.
+//! Tests the answers, saved scenarios and output formats of `prova ask`.
 
 use std::path::PathBuf;
 

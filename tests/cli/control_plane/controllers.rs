@@ -90,8 +90,8 @@ fn a_released_volume_fails_when_nothing_can_reclaim_it() {
         objects.push(core_object("PersistentVolumeClaim", &format!("c-{name}"), &spec));
         let volume = format!("persistentvolume/{name}");
         expect.push(at(35, &field(&volume, "status.phase", "Bound")));
-        let gone = format!("not(exists({volume:?}))");
-        let end = if phase.is_empty() { gone } else { field(&volume, "status.phase", phase) };
+        let deleted = format!("not(exists({volume:?}))");
+        let end = if phase.is_empty() { deleted } else { field(&volume, "status.phase", phase) };
         expect.push(at(60, &end));
         if !message.is_empty() {
             expect.push(event(&volume, &format!("VolumeFailed{policy}"), message));
@@ -117,12 +117,13 @@ fn unavailable_api_service_blocks_namespace_deletion() {
         step(15, "delete(\"namespace/old\")"),
         apply(40, &[deployment("", POD_SPEC)]),
     ];
-    let reason = |is| field("apiservice/v1.shop.example", "status.conditions[0].reason", is);
-    let held = "condition(of: \"namespace/old\", kind: \"NamespaceDeletionDiscoveryFailure\", \
+    let reason =
+        |expected| field("apiservice/v1.shop.example", "status.conditions[0].reason", expected);
+    let blocked = "condition(of: \"namespace/old\", kind: \"NamespaceDeletionDiscoveryFailure\", \
                 is: True, reason: \"DiscoveryFailed\")";
     let expect = [
         at(39, &reason("MissingEndpoints")),
-        at(39, held),
+        at(39, blocked),
         at(39, "not(exists(\"configmap/old/c\"))"),
         at(115, &reason("Passed")),
         at(115, "not(exists(\"namespace/old\"))"),
@@ -131,7 +132,7 @@ fn unavailable_api_service_blocks_namespace_deletion() {
 }
 
 #[test]
-fn events_have_the_wording_of_kubernetes() {
+fn event_messages_match_kubernetes() {
     let budget = |name: &str, selector: &str| {
         format!(
             "{{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {{name: {name}}}, \

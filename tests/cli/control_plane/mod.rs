@@ -1,4 +1,4 @@
-//! Short scenarios whose expectations are what a real control plane and kubectl (1.34.3) do.
+//! Short scenarios that check behavior against a real control plane and kubectl (1.34.3).
 
 use super::{code, dir_with_file, err, out, prova};
 
@@ -35,8 +35,10 @@ fn field(object: &str, path: &str, expected: &str) -> String {
     format!("field(of: {object:?}, path: {path:?}, is: {expected:?})")
 }
 
-fn event(about: &str, reason: &str, contains: &str) -> String {
-    format!("eventually(that: event(about: {about:?}, reason: {reason:?}, contains: {contains:?}))")
+fn event(object: &str, reason: &str, contains: &str) -> String {
+    format!(
+        "eventually(that: event(about: {object:?}, reason: {reason:?}, contains: {contains:?}))"
+    )
 }
 
 /// An expectation that `predicate` holds at `at_s` seconds.

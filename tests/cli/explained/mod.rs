@@ -174,12 +174,12 @@ fn webhook_is_reinvoked_only_after_a_later_mutation() {
         )
     };
     let exit = |changes: bool| {
-        let (one, two) = (hook("one"), hook("two"));
+        let (first, second) = (hook("one"), hook("two"));
         let scenario = format!(
             r##"(title: "t", until: "40s", cluster: (nodes: [(name: "n1")], webhooks: {{
             "one.a.example": (patch: r#"[{{"op": "add", "path": "/spec/containers/-", "value": {{"name": "h", "image": "a/h:1"}}}}]"#),
             "two.a.example": (when: "{changes}", patch: r#"[{{"op": "add", "path": "/metadata/labels", "value": {{"a": "b"}}}}]"#)}}),
-            apply: [inline(r#"{{apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {{name: a}}, webhooks: [{one}, {two}]}}"#)],
+            apply: [inline(r#"{{apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {{name: a}}, webhooks: [{first}, {second}]}}"#)],
             steps: [(at: "15s", do: apply(inline(r#"{{apiVersion: v1, kind: Pod, metadata: {{name: p}}, spec: {{containers: [{{name: c, image: "a/c:1"}}]}}}}"#)))],
             expect: [eventually(that: ready("pod/p"))])"##
         );

@@ -31,7 +31,7 @@ fn a_scheduler_without_leader_election_waits_for_no_lease() {
 }
 
 #[test]
-fn a_limit_of_zero_requests_is_no_limit() {
+fn zero_request_limit_means_unlimited() {
     let scenario = format!(
         r##"(title: "t", until: "20s", cluster: (nodes: [(name: "n")]), apply: [inline(r#"{MANIFEST}"#)],
             expect: [eventually(that: ready("deployment/web", 2))])"##

@@ -60,7 +60,7 @@ fn listing_distinguishes_upstream_settings_from_prova_settings() {
 }
 
 #[test]
-fn every_name_that_is_listed_as_not_simulated_is_refused_as_such() {
+fn settings_listed_as_not_simulated_are_rejected() {
     let catalog = catalog();
     let others = catalog["not_simulated"].as_array().unwrap().iter();
     let names: Vec<String> =
@@ -83,7 +83,7 @@ fn listing_supports_turkish_and_suggests_a_name() {
 }
 
 #[test]
-fn the_manual_shows_what_the_program_prints() {
+fn manual_matches_the_settings_output() {
     let (_, example) = MANUAL.split_once("$ prova ").unwrap();
     let (command, rest) = example.split_once('\n').unwrap();
     let (documented, _) = rest.split_once("```").unwrap();

@@ -1,4 +1,4 @@
-//! Settings: `prova settings`, real names that are not simulated, and the real spellings of values.
+//! Tests of settings: the listing, unsupported upstream names and upstream value syntax.
 
 use prova::cluster::Configs;
 use prova::kernel::Span;
@@ -14,7 +14,7 @@ mod listing;
 mod refusals;
 mod spellings;
 
-/// A plan with these settings in its file and on its command line, and its diagnostics in one line each.
+/// Loads a plan with the given file and command-line settings. Also returns one line per diagnostic.
 fn load(in_file: &str, options: &[&str]) -> (Option<Plan>, Vec<String>) {
     let text = format!("(title: \"t\", cluster: (settings: {{{in_file}}}))");
     let settings = options.iter().map(|option| (*option).to_owned()).collect();
@@ -59,7 +59,7 @@ fn changed_settings(options: &[&str]) -> String {
 }
 
 #[test]
-fn the_command_line_wins_over_the_file_under_any_name() {
+fn command_line_overrides_the_file_for_any_alias() {
     let pods = configs(r#""maxPods": 7"#, &["kubelet.max-pods=9"]).kubelet.max_pods;
     assert_eq!(pods, 9);
     let list = r#""eviction-hard": "memory.available<1Gi,nodefs.available<20%""#;
@@ -75,7 +75,7 @@ fn boolean_flag_without_a_value_is_true() {
 }
 
 #[test]
-fn a_list_is_written_into_a_scenario_as_its_settings() {
+fn list_setting_is_saved_as_individual_settings() {
     let text = with_setting("(title: \"t\")", "system-reserved", "cpu=1,memory=1Gi").unwrap();
     let loaded = scenario::load(
         &["t.ron"],
@@ -87,7 +87,7 @@ fn a_list_is_written_into_a_scenario_as_its_settings() {
 }
 
 #[test]
-fn leader_elect_alone_still_means_the_controller_manager() {
+fn unqualified_leader_elect_applies_to_the_controller_manager() {
     assert_eq!(
         changed_settings(&["leader-elect=false"]),
         "kube-controller-manager.leader-elect=false"

@@ -3,7 +3,7 @@
 use super::{changed_settings, configs};
 
 #[test]
-fn values_are_read_as_the_real_components_read_them() {
+fn values_are_parsed_as_upstream_does() {
     let cases: &[(&[&str], &str)] = &[
         (
             &["election-timeout=2500", "heartbeat-interval=250"],
@@ -44,7 +44,7 @@ fn values_are_read_as_the_real_components_read_them() {
 }
 
 #[test]
-fn the_spellings_of_the_first_release_keep_their_meaning() {
+fn first_release_setting_syntax_still_works() {
     for (option, changed) in [
         ("election-timeout=2s", "etcd.election-timeout=2s"),
         ("systemReserved.cpu=500", "kubelet.systemReserved.cpu=500"),

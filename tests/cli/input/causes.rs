@@ -16,9 +16,9 @@ fn pasted_unicode_character_gives_exactly_one_diagnostic() {
         ("1.27\"", "1.27”", "P0120 19:29"),
         ("- name", "– name", "P0121 18:9"),
     ];
-    for (right, wrong, diagnostic) in rows {
-        let result = check_manifest(&WEB.replace(right, wrong));
-        assert_eq!(result.diagnostics, [diagnostic], "{wrong:?}\n{}", result.rendered);
+    for (valid, invalid, diagnostic) in rows {
+        let result = check_manifest(&WEB.replace(valid, invalid));
+        assert_eq!(result.diagnostics, [diagnostic], "{invalid:?}\n{}", result.rendered);
     }
 }
 

@@ -1,4 +1,4 @@
-//! Forms that `kubectl` reads, and encodings that editors save.
+//! Tests the input syntax that `kubectl` accepts, and text encodings.
 
 use std::io::Write as _;
 use std::process::Stdio;
@@ -88,7 +88,7 @@ fn yaml_is_read_as_kubectl_reads_it() {
 }
 
 #[test]
-fn unquoted_keys_change_as_for_kubectl_with_a_warning() {
+fn unquoted_keys_are_coerced_like_kubectl_with_a_warning() {
     let (read, codes) = parse_documents("on: 1\nNo: 2\n010: 3\n1.50: 4\n12e34: 5\n'y': 6\n7: 7\n");
     let keys = json!({"true": 1, "false": 2, "8": 3, "1.5": 4, "1.2e+35": 5, "y": 6, "7": 7});
     assert_eq!((read, codes), (vec![keys], vec!["P0124"; 5]));
@@ -105,7 +105,7 @@ fn exponent_notation_is_invalid_in_a_label_but_valid_in_a_quantity() {
 }
 
 #[test]
-fn a_foreign_tag_is_dropped_with_a_warning() {
+fn unknown_tag_is_dropped_with_a_warning() {
     let tagged = check_manifest(&format!("{CONFIG_MAP}data: {{a: !vault 12}}\n"));
     assert!(
         tagged.is_accepted && tagged.rendered.contains("warning[P0112]"),

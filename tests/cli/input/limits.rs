@@ -23,7 +23,7 @@ fn the_manual_lists_every_limit_with_its_value() {
 /// 5,000 nodes and 150,000 pods with their owners are 200,750 objects: 556 MB of YAML, or 1.3 GB
 /// of JSON as `kubectl` indents it.
 #[test]
-fn the_limits_of_a_file_admit_the_largest_supported_cluster() {
+fn file_limits_allow_the_largest_supported_cluster() {
     let limit = |name| limits::ALL.iter().find(|(key, _)| *key == name).unwrap().1;
     assert!(
         limit("FILE_BYTES") > 1_400_000_000
@@ -50,7 +50,7 @@ fn the_limits_of_an_object_apply_to_each_item_of_a_list() {
 }
 
 #[test]
-fn aliases_are_counted_in_bytes_and_levels_and_for_the_whole_file() {
+fn alias_expansion_is_limited_by_size_and_depth_per_file() {
     let long = format!("a: &a {}\nb: [{}]\n", "x".repeat(100_000), "*a, ".repeat(200));
     let wrap = |inner: &str| format!("{}{inner}{}", "[".repeat(60), "]".repeat(60));
     let deep = format!("a: &a {}\nb: {}\n", wrap("x"), wrap("*a"));

@@ -98,9 +98,9 @@ fn check_validates_custom_resources_against_their_crd() {
     std::fs::write(dir.join("wrong.yaml"), SHOP.replace("size", "seize")).unwrap();
     let check = |files: &[&str]| prova(&[&["check", "--lang", "en"], files].concat(), &dir);
     assert_eq!(code(&check(&["crd.yaml", "shop.yaml"])), 0);
-    let wrong = check(&["crd.yaml", "wrong.yaml"]);
-    assert_eq!(code(&wrong), 3);
-    assert!(err(&wrong).contains("wrong.yaml:4:8") && err(&wrong).contains("`size`"));
+    let invalid = check(&["crd.yaml", "wrong.yaml"]);
+    assert_eq!(code(&invalid), 3);
+    assert!(err(&invalid).contains("wrong.yaml:4:8") && err(&invalid).contains("`size`"));
 }
 
 #[test]

@@ -78,7 +78,7 @@ fn prometheus_verdict_depends_on_its_pods() {
 }
 
 #[test]
-fn the_managers_of_longhorn_label_themselves() {
+fn longhorn_managers_label_their_own_pods() {
     let managers = |verb: &str| {
         format!(
             "{{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {{name: r}}, \

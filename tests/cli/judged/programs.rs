@@ -280,7 +280,7 @@ fn autoscaler_that_can_never_scale_fails() {
     let first = hpa("a", "apiVersion: apps/v1, kind: Deployment");
     let rows = [
         (Passed, format!("{deployment}{first}")),
-        // Only the group counts.
+        // Only the API group is compared, not the version.
         (Passed, deployment.clone() + &hpa("a", "apiVersion: apps/v1beta1, kind: Deployment")),
         (
             Failed("no matches for kind \"Deployment\" in group \"extensions\""),

@@ -1,4 +1,4 @@
-//! One verdict in every front end, with its reasons and assumptions.
+//! All front ends report the same verdict, reasons and assumptions.
 
 use std::sync::Arc;
 
@@ -75,7 +75,7 @@ fn every_front_end_shows_the_same_status() {
 }
 
 #[test]
-fn the_library_has_the_status_and_the_assumptions() {
+fn library_exposes_status_and_assumptions() {
     for (status, _, manifest) in manifests() {
         let overrides = Overrides { until: Some("40s".to_owned()), ..Overrides::default() };
         let plan =
@@ -96,7 +96,7 @@ fn the_library_has_the_status_and_the_assumptions() {
 }
 
 #[test]
-fn a_failure_outweighs_an_inconclusive_side_of_a_comparison() {
+fn failure_takes_precedence_over_inconclusive_in_a_comparison() {
     let [_, (_, _, failing), (_, _, inconclusive)] = manifests();
     dir_with_file("verdict-compare", "a.yaml", &inconclusive);
     let dir = dir_with_file("verdict-compare", "b.yaml", &failing);
@@ -124,7 +124,7 @@ fn window_without_events_is_still_evaluated() {
 }
 
 #[test]
-fn a_failed_all_names_the_part_that_failed() {
+fn failed_all_predicate_reports_the_failing_part() {
     let both = r#"eventually(that: all([event(reason: "Scheduled"), event(reason: "Killing")]))"#;
     let (exit, text) = run("verdict-all", "s.ron", &scenario("", both), &[]);
     assert_eq!(exit, FAILED);
@@ -160,7 +160,7 @@ fn a_predicate_that_can_never_hold_is_refused() {
 }
 
 #[test]
-fn events_are_seen_in_a_large_cluster_too() {
+fn events_are_observed_in_a_large_cluster() {
     let cluster = r#"nodes: [(name: "n", count: 501)], settings: {"system-pods": "false"}"#;
     let text = scenario(cluster, r#"never(that: event(reason: "Scheduled"))"#);
     assert_result(
@@ -215,7 +215,7 @@ fn a_pod_beyond_max_pods_stays_pending() {
 }
 
 #[test]
-fn a_bound_on_availability_does_not_hold_without_a_request() {
+fn availability_expectation_does_not_pass_without_requests() {
     let text = scenario("", "requests(availability_at_least: 0.99)");
     assert_result(
         "verdict-no-requests",

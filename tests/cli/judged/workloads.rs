@@ -26,7 +26,7 @@ fn hpa(metric: &str) -> String {
 }
 
 #[test]
-fn an_autoscaler_follows_a_metric_of_pods_or_of_an_object() {
+fn autoscaler_scales_on_pod_and_object_metrics() {
     let object = |target: &str| {
         let described = "describedObject: {apiVersion: v1, kind: Service, name: web}";
         format!("{{type: Object, object: {{metric: {{name: m}}, {described}, target: {target}}}}}")

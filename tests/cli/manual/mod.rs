@@ -1,4 +1,4 @@
-//! The READMEs and the manual: their samples, examples, references, links and sizes.
+//! Checks the samples, examples, references, links and sizes of the READMEs and the manual.
 //!
 //! `PROVA_BLESS=1 cargo test --all-features --test cli --test dashboard manual_samples` regenerates
 //! every output, screen and picture.

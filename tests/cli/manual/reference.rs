@@ -182,12 +182,12 @@ fn missing_entries(page: &str) -> Vec<ReferenceEntry> {
 }
 
 #[test]
-fn the_scenario_reference_has_every_name_of_the_language() {
+fn scenario_reference_documents_every_keyword() {
     assert_eq!(missing_entries(&read("book/manual/scenarios.md")), []);
 }
 
 #[test]
-fn a_name_that_the_reference_lacks_is_noticed() {
+fn missing_reference_entry_is_detected() {
     let page = read("book/manual/scenarios.md");
     for name in ["one_way", "ignores_sigterm", "host_of", "without", "secretbox", "boot", "rps"] {
         assert_ne!(missing_entries(&page.replace(name, "")), [], "{name}");

@@ -36,7 +36,7 @@ fn manual_samples_are_real_output() {
                 let command = line.strip_prefix("`prova ").and_then(|rest| rest.strip_suffix("`:"));
                 let command = command.unwrap_or_else(|| panic!("{name}: `{line}` is no command"));
                 let real = command_output(command);
-                let real = if info == "shortened" { shortened(&real) } else { real };
+                let real = if info == "shortened" { shorten_output(&real) } else { real };
                 assert!(
                     is_blessing() || documented == real,
                     "{name}: `prova {command}` prints\n{real}"
@@ -94,8 +94,8 @@ fn find_overflow(svg: &str) -> Option<&str> {
     })
 }
 
-/// A run without its notes and without most of its beginning.
-fn shortened(run: &str) -> String {
+/// Removes the notes and most of the beginning from a run's output.
+fn shorten_output(run: &str) -> String {
     let lines: Vec<&str> = run.lines().map(str::trim_end).collect();
     let first = lines.iter().position(|line| line.starts_with('[')).unwrap();
     let fault = lines.iter().position(|line| line.contains('✖')).unwrap();

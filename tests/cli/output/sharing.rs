@@ -43,7 +43,7 @@ fn an_exercise_that_is_open_twice_loses_no_hint() {
 }
 
 #[test]
-fn a_former_session_is_kept_and_becomes_a_scenario() {
+fn previous_session_is_kept_and_converts_to_a_scenario() {
     let dir = test_dir("in-turn");
     let cordon =
         |node| format!(r#"echo ':do cordon("{node}")' | prova dashboard green.ron --at 9s"#);

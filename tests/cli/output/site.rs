@@ -1,4 +1,4 @@
-//! `prova book build`: the site's folder, its engine and its links into the dashboard.
+//! Tests the output directory, engine and dashboard links of `prova book build`.
 
 use std::path::Path;
 

@@ -47,7 +47,7 @@ fn messages_about_output_exist_in_both_languages() {
 }
 
 #[test]
-fn no_output_carries_a_control_character_of_a_file() {
+fn control_characters_from_files_never_reach_the_output() {
     let dir = dir_with_control_chars("controls");
     for args in [
         "run nasty.ron -v",
@@ -94,7 +94,7 @@ fn json_and_recordings_keep_the_values_that_they_escape() {
 }
 
 #[test]
-fn a_proposed_command_can_be_pasted() {
+fn suggested_command_can_be_pasted_into_a_shell() {
     let dir = test_dir("pasted");
     for name in ["a b;c.ron", "it's $(this).ron", "-dash.ron", "line\nbreak\u{1b}'\\.ron"] {
         let stderr =

@@ -173,7 +173,7 @@ fn corpus(headers: &str) -> Vec<String> {
     ]
 }
 
-fn mutated(random: &mut Stream, corpus: &[String]) -> Vec<u8> {
+fn mutate_request(random: &mut Stream, corpus: &[String]) -> Vec<u8> {
     const PIECES: [&str; 14] = [
         "\r\n",
         "\n",
@@ -216,7 +216,7 @@ fn send_mutated(server: &ServerProcess, headers: &str, check: impl Fn(&str) -> b
     let mut random = Stream::new(number("PROVA_SEED", 1), Slot(0), Purpose::named("raw requests"));
     let mut statuses: BTreeMap<u16, u64> = BTreeMap::new();
     for _ in 0..count.div_ceil(BATCH) {
-        let requests: Vec<_> = (0..BATCH).map(|_| mutated(&mut random, &corpus)).collect();
+        let requests: Vec<_> = (0..BATCH).map(|_| mutate_request(&mut random, &corpus)).collect();
         let streams: Vec<_> =
             requests.iter().map(|request| send(&server.client, request, POLL)).collect();
         // Requests are handled in order, so all complete requests of the batch have been processed.

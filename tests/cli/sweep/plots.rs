@@ -59,7 +59,7 @@ o n 10, median 10 ms, p90 30 ms
 }
 
 #[test]
-fn any_values_and_labels_fit_any_width() {
+fn plot_fits_any_width_for_any_values_and_labels() {
     let long = "geniş界".repeat(30);
     for values in
         [vec![], vec![0], vec![5, 5], vec![1, 1, 900_000], vec![u64::MAX], vec![0, u64::MAX]]

@@ -18,7 +18,7 @@ fn simulate_job(name: &str, job: &str) -> (i32, String) {
 }
 
 #[test]
-fn the_page_shows_the_files_of_its_recipes() {
+fn manual_page_includes_the_recipe_files() {
     assert!(PAGE.contains(SBATCH) && PAGE.contains(JOB));
 }
 

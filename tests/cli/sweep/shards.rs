@@ -115,7 +115,7 @@ fn unusable_shards_are_reported_with_commands_to_rerun_them() {
 }
 
 #[test]
-fn shards_that_start_at_once_share_a_new_folder() {
+fn concurrent_shards_share_a_new_directory() {
     let dir = dir_with_scenario("shards-at-once", SHORT);
     let start = |shard: &str| {
         let mut command = crate::program::command();

@@ -43,14 +43,14 @@ impl Sources for RepositoryFiles {
 fn load_manifests() -> Vec<(Object, Value)> {
     let loaded = load(MANIFESTS, &Overrides::default(), &RepositoryFiles);
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
-    let written = |object: &Object| {
+    let last_applied = |object: &Object| {
         let annotations = &object.meta().annotations;
         let text = annotations
             .get(&well_known_constants::ANNOTATION_LAST_APPLIED)
             .expect("kubectl's note");
         serde_json::from_str(text).expect("JSON")
     };
-    plan.objects.iter().map(|object| (object.clone(), written(object))).collect()
+    plan.objects.iter().map(|object| (object.clone(), last_applied(object))).collect()
 }
 
 fn running_pod() -> Value {
@@ -58,7 +58,7 @@ fn running_pod() -> Value {
 }
 
 /// A harness with the default ServiceAccount, so that pods can be created.
-fn with_account() -> ApiServerHarness {
+fn harness_with_service_account() -> ApiServerHarness {
     let mut harness = start_cluster(1, 1);
     let metadata = prova::api::ObjectMeta::named("default", "default");
     let account = ServiceAccount { metadata };
@@ -78,31 +78,31 @@ fn get_json(harness: &mut ApiServerHarness, object: &Object) -> Value {
     put(harness, ApiCall::Get { kind: object.kind(), key: object.key() }).to_json()
 }
 
-/// Collects the values of `written` that are not in `found`. Quantities are compared by value, since the API
+/// Collects the values of `expected` that are not in `found`. Quantities are compared by value, since the API
 /// server normalizes them; nulls are ignored.
-fn collect_differences(found: &Value, written: &Value, path: &str, lost: &mut Vec<String>) {
-    match (found, written) {
+fn collect_differences(found: &Value, expected: &Value, path: &str, lost: &mut Vec<String>) {
+    match (found, expected) {
         (_, Value::Null) => {}
-        (Value::Object(found), Value::Object(written)) => {
-            for (name, value) in written {
+        (Value::Object(found), Value::Object(expected)) => {
+            for (name, value) in expected {
                 let nothing = Value::Null;
                 let actual = found.get(name).unwrap_or(&nothing);
                 collect_differences(actual, value, &format!("{path}.{name}"), lost);
             }
         }
-        (Value::Array(found), Value::Array(written)) if found.len() == written.len() => {
-            for (index, (found, written)) in found.iter().zip(written).enumerate() {
-                collect_differences(found, written, &format!("{path}[{index}]"), lost);
+        (Value::Array(found), Value::Array(expected)) if found.len() == expected.len() => {
+            for (index, (found, expected)) in found.iter().zip(expected).enumerate() {
+                collect_differences(found, expected, &format!("{path}[{index}]"), lost);
             }
         }
-        (found, written) if found == written => {}
-        (found, written) => {
+        (found, expected) if found == expected => {}
+        (found, expected) => {
             let amount = |value: &Value| -> Option<Quantity> {
                 let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
                 text.parse().ok()
             };
-            if amount(written).is_none() || amount(found) != amount(written) {
-                lost.push(format!("{path}: {written} became {found}"));
+            if amount(expected).is_none() || amount(found) != amount(expected) {
+                lost.push(format!("{path}: {expected} became {found}"));
             }
         }
     }
@@ -110,16 +110,16 @@ fn collect_differences(found: &Value, written: &Value, path: &str, lost: &mut Ve
 
 #[test]
 fn applied_objects_round_trip() {
-    let mut harness = with_account();
+    let mut harness = harness_with_service_account();
     let mut lost = Vec::new();
     let mut kinds = BTreeSet::new();
-    for (object, written) in load_manifests() {
+    for (object, expected) in load_manifests() {
         if object.kind().is_namespaced() && object.key().namespace != "default" {
             continue;
         }
         put(&mut harness, ApiCall::Create { object: object.clone() });
         let found = get_json(&mut harness, &object);
-        collect_differences(&found, &written, &object.kind().to_string(), &mut lost);
+        collect_differences(&found, &expected, &object.kind().to_string(), &mut lost);
         kinds.insert(object.kind().name());
     }
     assert!(lost.is_empty(), "{lost:#?}");
@@ -139,9 +139,9 @@ fn without_server_fields(mut json: Value) -> Value {
 
 #[test]
 fn running_pod_round_trips() {
-    let mut harness = with_account();
-    let written = running_pod();
-    let mut object = Object::from_json(Kind::Pod, written.clone()).expect("a pod");
+    let mut harness = harness_with_service_account();
+    let expected = running_pod();
+    let mut object = Object::from_json(Kind::Pod, expected.clone()).expect("a pod");
     object.meta_mut().resource_version = 0;
     let created = put(&mut harness, ApiCall::Create { object: object.clone() });
     // The status is a subresource.
@@ -149,10 +149,10 @@ fn running_pod_round_trips() {
     reported.meta_mut().uid = created.meta().uid;
     put(&mut harness, ApiCall::Update { object: reported, part: ObjectPart::Status });
     let found = without_server_fields(get_json(&mut harness, &object));
-    let written = without_server_fields(written);
+    let expected = without_server_fields(expected);
     let mut differences = Vec::new();
-    collect_differences(&found, &written, "lost", &mut differences);
-    collect_differences(&written, &found, "invented", &mut differences);
+    collect_differences(&found, &expected, "lost", &mut differences);
+    collect_differences(&expected, &found, "invented", &mut differences);
     assert!(differences.is_empty(), "{differences:#?}");
 }
 
@@ -206,13 +206,13 @@ fn mutate_object(
         Value::String(text) => json!(mutate_text(text, at, mutation)),
         Value::Null | Value::Array(_) | Value::Object(_) => return None,
     };
-    let written = json.pointer(&pointer)?.clone();
+    let new_value = json.pointer(&pointer)?.clone();
     let kind = Kind::in_version(json["apiVersion"].as_str()?, json["kind"].as_str()?);
     let other = Object::from_json(kind, json).ok()?;
     // Some values are equivalent, such as `1000m` and `1`.
-    let shown = other.to_json();
-    (shown.pointer(&pointer) != object.to_json().pointer(&pointer))
-        .then_some((format!("{pointer} = {written}"), other))
+    let serialized = other.to_json();
+    (serialized.pointer(&pointer) != object.to_json().pointer(&pointer))
+        .then_some((format!("{pointer} = {new_value}"), other))
 }
 
 fn command_digest(command: KubectlCommand) -> Digest {
@@ -257,7 +257,7 @@ fn command() -> impl Strategy<Value = KubectlCommand> {
         }),
         (key(), any::<bool>())
             .prop_map(|(deployment, paused)| KubectlCommand::RolloutPause { deployment, paused }),
-        (kind(), key()).prop_map(|of| KubectlCommand::RolloutRestart { of }),
+        (kind(), key()).prop_map(|target| KubectlCommand::RolloutRestart { of: target }),
         (word(), any::<bool>())
             .prop_map(|(node, unschedulable)| KubectlCommand::Cordon { node, unschedulable }),
         (word(), any::<(bool, bool)>(), prop::option::of(0i64..3)).prop_map(
@@ -372,7 +372,7 @@ proptest! {
 
 #[test]
 fn changing_a_stored_value_changes_the_run_digest() {
-    let harness = with_account();
+    let harness = harness_with_service_account();
     let objects = load_manifests();
     let mut maps =
         objects.iter().map(|(object, _)| object).filter(|object| object.kind() == Kind::ConfigMap);

@@ -128,7 +128,7 @@ pub(crate) struct CallRecorder(pub(crate) Vec<NoteRecord<Note>>);
 impl Observer<TestWorld> for CallRecorder {
     fn before(&mut self, _event: &Event<Msg>) {}
     fn after(&mut self, _world: &TestWorld, notes: &mut Vec<NoteRecord<Note>>) {
-        let calls = |noted: &NoteRecord<Note>| matches!(noted.note, Note::Call(_));
+        let calls = |record: &NoteRecord<Note>| matches!(record.note, Note::Call(_));
         self.0.extend(notes.drain(..).filter(calls));
     }
 }
@@ -149,7 +149,7 @@ impl ApiServerHarness {
         let etcd = EtcdConfig { fsync: Dist::Constant(Span::millis(3)), ..EtcdConfig::default() };
         let peers: Arc<[Slot]> = (0..members).map(slot).collect();
         let server_slots: Vec<Slot> = (0..servers).map(|index| slot(members + index)).collect();
-        // Each server prefers a member of its own.
+        // Each server prefers a different etcd member.
         let order = |index: usize| {
             (0..members).map(|step| peers[(index + step) % members]).collect::<Vec<_>>()
         };
@@ -209,7 +209,7 @@ impl ApiServerHarness {
         self.run(Span::ZERO);
     }
 
-    /// A client connects to a server.
+    /// Connects a client to a server.
     pub(crate) fn open(&mut self, client: usize, server: usize) {
         let to = self.sim.world().server_slot(server);
         self.send_message(client, to, ApiServerIn::Open);

@@ -290,7 +290,7 @@ fn rate_limited_watch_batches_changes_without_loss() {
     harness.call((0, 0), ADMIN, create("e"));
     harness.run(Span::secs(2));
     let events = harness.take_watch_events(0);
-    let by = |watch: u32| {
+    let events_for = |watch: u32| {
         let matching = events.iter().filter(move |event| event.watch == watch);
         matching
             .map(|event| match &event.change {
@@ -299,11 +299,11 @@ fn rate_limited_watch_batches_changes_without_loss() {
             })
             .collect::<Vec<_>>()
     };
-    assert_eq!((by(1), by(2)), (vec![1, 1, 3], vec![1; 5]));
+    assert_eq!((events_for(1), events_for(2)), (vec![1, 1, 3], vec![1; 5]));
 }
 
 #[test]
-fn too_many_writes_wait_and_then_are_refused() {
+fn excess_writes_are_queued_then_rejected() {
     let mut harness = start_cluster(1, 1);
     let server = harness.sim.world().server_slot(0);
     let total = 7_000;
@@ -343,7 +343,7 @@ fn observers_see_the_stages_of_a_call() {
         .recorder
         .0
         .iter()
-        .filter_map(|noted| if let Note::Call(call) = &noted.note { Some(call) } else { None })
+        .filter_map(|record| if let Note::Call(call) = &record.note { Some(call) } else { None })
         .collect();
     let names: Vec<_> = calls[0].stages.iter().map(|(name, _)| *name).collect();
     assert_eq!(names, ["authenticate", "authorize", "admission", "validation", "storage"]);
@@ -354,7 +354,7 @@ fn observers_see_the_stages_of_a_call() {
 }
 
 #[test]
-fn history_in_etcd_is_compacted_and_objects_stay() {
+fn etcd_compaction_preserves_objects() {
     let mut harness = start_cluster(1, 2);
     for n in 0..20 {
         harness.call((0, 0), ADMIN, create(&format!("m{n}")));
@@ -368,7 +368,7 @@ fn history_in_etcd_is_compacted_and_objects_stay() {
 
 /// An operation in the property test below.
 #[derive(Clone, Debug)]
-enum Operation {
+enum WatchTestOp {
     Create(u8),
     Change(u8, u8),
     Delete(u8),
@@ -379,16 +379,16 @@ enum Operation {
     Wait(u16),
 }
 
-fn operations() -> impl Strategy<Value = Vec<Operation>> {
+fn operations() -> impl Strategy<Value = Vec<WatchTestOp>> {
     let operation = prop_oneof![
-        4 => (0..6_u8).prop_map(Operation::Create),
-        6 => (0..6_u8, any::<u8>()).prop_map(|(name, value)| Operation::Change(name, value)),
-        3 => (0..6_u8).prop_map(Operation::Delete),
-        1 => (0..3_u8).prop_map(Operation::CrashMember),
-        1 => Just(Operation::Restart),
-        1 => (0..3_u8, 3..5_u8, any::<bool>()).prop_map(|(from, to, both)| Operation::Cut(from, to, both)),
-        1 => Just(Operation::Heal),
-        2 => (0..3_000_u16).prop_map(Operation::Wait),
+        4 => (0..6_u8).prop_map(WatchTestOp::Create),
+        6 => (0..6_u8, any::<u8>()).prop_map(|(name, value)| WatchTestOp::Change(name, value)),
+        3 => (0..6_u8).prop_map(WatchTestOp::Delete),
+        1 => (0..3_u8).prop_map(WatchTestOp::CrashMember),
+        1 => Just(WatchTestOp::Restart),
+        1 => (0..3_u8, 3..5_u8, any::<bool>()).prop_map(|(from, to, both)| WatchTestOp::Cut(from, to, both)),
+        1 => Just(WatchTestOp::Heal),
+        2 => (0..3_000_u16).prop_map(WatchTestOp::Wait),
     ];
     prop::collection::vec(operation, 1..60)
 }
@@ -452,27 +452,27 @@ impl TestInformer {
     }
 }
 
-fn execute(harness: &mut ApiServerHarness, operation: &Operation, server: usize) {
+fn execute(harness: &mut ApiServerHarness, operation: &WatchTestOp, server: usize) {
     let name = |number: &u8| format!("m{number}");
     let mut call = |call: ApiCall| drop(harness.call((server, server), ADMIN, call));
     match operation {
-        Operation::Create(number) => call(create(&name(number))),
-        Operation::Change(number, value) => call(annotate(&name(number), &value.to_string())),
-        Operation::Delete(number) => call(ApiCall::Delete {
+        WatchTestOp::Create(number) => call(create(&name(number))),
+        WatchTestOp::Change(number, value) => call(annotate(&name(number), &value.to_string())),
+        WatchTestOp::Delete(number) => call(ApiCall::Delete {
             kind: Kind::ConfigMap,
             key: ObjectKey::new("default", name(number)),
             options: DeleteOptions::default(),
         }),
-        Operation::CrashMember(number) => {
+        WatchTestOp::CrashMember(number) => {
             harness.sim.crash(Slot(u32::from(*number)));
         }
-        Operation::Cut(from, to, both) => {
+        WatchTestOp::Cut(from, to, both) => {
             let (from, to) = (harness.sites[usize::from(*from)], harness.sites[usize::from(*to)]);
             harness.sim.links_mut().cut(&[from], &[to], *both);
         }
-        Operation::Heal => harness.sim.links_mut().heal_all(),
-        Operation::Restart => (0..3).for_each(|member| harness.sim.restart(Slot(member))),
-        Operation::Wait(millis) => harness.run(Span::millis(u64::from(*millis))),
+        WatchTestOp::Heal => harness.sim.links_mut().heal_all(),
+        WatchTestOp::Restart => (0..3).for_each(|member| harness.sim.restart(Slot(member))),
+        WatchTestOp::Wait(millis) => harness.run(Span::millis(u64::from(*millis))),
     }
 }
 

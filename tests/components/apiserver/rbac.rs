@@ -24,7 +24,7 @@ fn rules(resource: &str, verb: &str) -> Value {
     json!({"rules": [{"apiGroups": [""], "resources": [resource], "verbs": [verb]}]})
 }
 
-/// A cluster with AYSE in it.
+/// A cluster with the role binding for `AYSE`.
 fn cluster() -> ApiServerHarness {
     let mut harness = start_cluster(1, 1);
     let binding = json!({"roleRef": {"kind": "ClusterRole", "name": "admin"},

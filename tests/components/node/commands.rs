@@ -86,7 +86,7 @@ fn program_exits_if_its_port_is_in_use() {
 }
 
 #[test]
-fn an_init_container_waits_until_its_service_is_there() {
+fn init_container_waits_until_its_service_exists() {
     let mut harness = NodeHarness::new(0);
     harness.create(pod_waiting_for_service());
     harness.run_until(60);

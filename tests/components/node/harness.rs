@@ -36,17 +36,17 @@ pub(crate) struct NodeWorld {
     pub(crate) kubelet: Kubelet,
     pub(crate) machine: Runtime,
     pub(crate) proxy: Proxy,
-    pub(crate) learned: CacheUpdateMemo,
+    pub(crate) cache_memo: CacheUpdateMemo,
     pub(crate) traffic: TrafficGenerator,
 }
 
-/// An API server with a store, watches, and nothing else.
+/// A minimal API server with only a store and watches.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct FakeApi {
     pub(crate) objects: BTreeMap<(Kind, ObjectKey), Object>,
     version: u64,
     watches: Vec<FakeWatch>,
-    tallies: BTreeMap<Slot, ConnectionCounters>,
+    counters: BTreeMap<Slot, ConnectionCounters>,
     pub(crate) log: Vec<String>,
     pub(crate) status_writes: usize,
     /// The time of each Lease write.
@@ -79,7 +79,7 @@ fn error_status(reason: StatusReason) -> Status {
 
 impl FakeApi {
     fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: ApiServerIn) {
-        let tally = self.tallies.entry(from).or_default();
+        let tally = self.counters.entry(from).or_default();
         match msg {
             ApiServerIn::Open => {
                 *tally = ConnectionCounters::default();
@@ -111,7 +111,7 @@ impl FakeApi {
 
     fn send(&mut self, cx: &mut Cx<'_>, to: Slot, reply: ApiReply) {
         if to != Slot::OUTSIDE {
-            self.tallies.entry(to).or_default().sent += 1;
+            self.counters.entry(to).or_default().sent += 1;
             cx.stream(to, wrap(to, reply));
         }
     }
@@ -277,8 +277,8 @@ impl FakeApi {
     }
 
     fn log_event(&mut self, now: SimTime, event: &Arc<EventText>) {
-        let about = &event.involved_object.name;
-        self.log.push(format!("{} {about} {}: {}", format_time(now), event.reason, event.message));
+        let name = &event.involved_object.name;
+        self.log.push(format!("{} {name} {}: {}", format_time(now), event.reason, event.message));
     }
 
     fn log_status(&mut self, now: SimTime, pod: &Pod) {
@@ -320,7 +320,7 @@ impl World for NodeWorld {
             Msg::ApiServer(msg) => self.api.handle(cx, from, msg),
             Msg::Kubelet(msg) => self.kubelet.handle(cx, from, msg),
             Msg::Runtime(msg) => self.machine.handle(cx, from, msg),
-            Msg::Proxy(msg) => self.proxy.handle(cx, (from, msg), &mut self.learned),
+            Msg::Proxy(msg) => self.proxy.handle(cx, (from, msg), &mut self.cache_memo),
             Msg::Traffic(msg) => self.traffic.handle(cx, from, msg),
             other => panic!("nobody here takes {}", other.label()),
         }
@@ -400,13 +400,13 @@ impl NodeHarness {
             kubelet: Kubelet::new(config, Arc::new(facts), API),
             machine: Runtime::new(Arc::new(runtime), machine),
             proxy: Proxy::new(Arc::new(proxy), "n1".into(), (MACHINE, API)),
-            learned: CacheUpdateMemo::default(),
+            cache_memo: CacheUpdateMemo::default(),
             traffic: TrafficGenerator::new(Arc::new(TrafficConfig::default()), client),
         };
         let mut links = Links::default();
-        let here = links.add_site(None);
-        let there = links.add_site(Some((here, LinkSpec::clean(Span::millis(1), Span::ZERO))));
-        links.place(API, here);
+        let site = links.add_site(None);
+        let there = links.add_site(Some((site, LinkSpec::clean(Span::millis(1), Span::ZERO))));
+        links.place(API, site);
         for slot in [KUBELET, MACHINE, PROXY, CLIENT] {
             links.place(slot, there);
         }

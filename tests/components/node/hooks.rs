@@ -31,7 +31,7 @@ fn termination_time(lifecycle: Value, grace: i64) -> (u64, Vec<String>) {
 }
 
 #[test]
-fn a_prestop_hook_comes_before_the_signal_within_the_grace_period() {
+fn prestop_hook_runs_before_sigterm_within_the_grace_period() {
     let plain = termination_time(json!({}), 30).0;
     let after = |lifecycle: Value, grace| termination_time(lifecycle, grace).0 - plain;
     let sleep = json!({"preStop": {"sleep": {"seconds": 5}}});
@@ -56,7 +56,7 @@ fn failed_prestop_hook_is_reported_and_the_container_still_stops() {
 }
 
 #[test]
-fn a_container_runs_only_when_its_poststart_hook_is_over() {
+fn container_is_running_only_after_its_poststart_hook() {
     let mut harness = NodeHarness::new(0);
     harness.create(pod_with_hooks(
         "web",

@@ -102,7 +102,7 @@ fn readiness_follows_probe_thresholds() {
 }
 
 #[test]
-fn a_process_that_hangs_is_killed_and_started_again() {
+fn hung_process_is_killed_and_restarted() {
     let mut harness = NodeHarness::new(0);
     harness.create(pod("web", |pod, app| {
         pod.spec.termination_grace_period_seconds = 5;
@@ -141,7 +141,7 @@ fn startup_probe_delays_readiness() {
 }
 
 #[test]
-fn a_crash_loop_waits_ten_twenty_forty_seconds() {
+fn crash_loop_backoff_doubles_from_ten_seconds() {
     let mut harness = NodeHarness::new(0);
     let model = AppModel { runs_for: Some(Span::secs(1)), exit_code: 1, ..AppModel::default() };
     harness.fault(RuntimeFault::SetModel { image: "shop/web:1".into(), model: Arc::new(model) });
@@ -224,7 +224,7 @@ fn a_machine_that_lost_power_starts_its_pods_again() {
 }
 
 #[test]
-fn a_kubelet_that_outlived_its_containers_starts_them_again() {
+fn kubelet_restarts_lost_containers() {
     let mut harness = NodeHarness::new(0);
     harness.create(pod("web", |_, _| {}));
     harness.run_until(10);
@@ -242,7 +242,7 @@ fn a_kubelet_that_outlived_its_containers_starts_them_again() {
 }
 
 #[test]
-fn init_containers_run_in_turn_and_sidecars_outlive_the_others() {
+fn init_containers_run_in_order_and_sidecars_stop_last() {
     let mut harness = NodeHarness::new(0);
     harness.create(pod("web", |pod, _| {
         let named = |name: &str| Container {
@@ -291,7 +291,7 @@ fn sidecar_stops_after_the_main_containers_exit() {
 }
 
 #[test]
-fn a_pod_that_never_restarts_ends_with_its_containers() {
+fn restart_never_pod_terminates_when_its_containers_exit() {
     for (code, phase) in [(0, PodPhase::Succeeded), (3, PodPhase::Failed)] {
         let mut harness = NodeHarness::new(0);
         let model =
@@ -308,7 +308,7 @@ fn a_pod_that_never_restarts_ends_with_its_containers() {
 }
 
 #[test]
-fn a_process_that_ignores_sigterm_is_killed_at_the_end_of_its_grace() {
+fn process_ignoring_sigterm_is_killed_after_the_grace_period() {
     let mut harness = NodeHarness::new(0);
     let model = AppModel { ignores_sigterm: true, ..AppModel::default() };
     harness.fault(RuntimeFault::SetModel { image: "shop/web:1".into(), model: Arc::new(model) });
@@ -401,7 +401,7 @@ fn failed_lease_renewal_has_bounded_retries() {
 }
 
 #[test]
-fn a_dead_containerd_makes_the_node_not_ready_and_leaves_the_pods_alone() {
+fn containerd_crash_marks_the_node_not_ready_but_keeps_pods() {
     let mut harness = NodeHarness::new(0);
     harness.create(pod("web", |_, _| {}));
     harness.run_until(10);
@@ -439,8 +439,8 @@ fn proxy_rules_route_client_requests() {
     harness.run_until(22);
     let stats = harness.sim.world().traffic.stats().clone();
     assert_eq!((stats.lost(), stats.served / 10), (0, 9), "{stats:?}");
-    // 5 ms of CPU at half a CPU are 10 ms; and 5 ms of waiting.
-    assert!(stats.latency(500).is_some_and(|took| took.as_millis() < 20));
+    // 5 ms of CPU time takes 10 ms at half a CPU, plus 5 ms of waiting.
+    assert!(stats.latency(500).is_some_and(|latency| latency.as_millis() < 20));
 }
 
 #[test]
@@ -458,8 +458,8 @@ fn rules_persist_and_become_stale_after_a_proxy_crash() {
     assert!(stats.refused > 40 && stats.no_endpoint == 0, "{stats:?}");
     harness.sim.restart(PROXY);
     harness.run_until(30);
-    let again = harness.sim.world().traffic.stats();
-    assert!(again.no_endpoint > 30, "{again:?}");
+    let stats_after = harness.sim.world().traffic.stats();
+    assert!(stats_after.no_endpoint > 30, "{stats_after:?}");
 }
 
 #[test]

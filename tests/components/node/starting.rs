@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::harness::{API, KUBELET, NodeHarness, NodeWorld, pod};
 use super::{log_times, without_times};
 
-/// A pod whose container has these further fields; `volumes` are the pod's.
+/// A pod with extra container `fields` and the given `volumes`.
 fn pod_with(name: &str, fields: Value, volumes: Value) -> prova::api::Pod {
     pod(name, |pod, container| {
         let mut json = serde_json::to_value(&*container).unwrap();
@@ -30,7 +30,7 @@ fn waiting_state(harness: &NodeHarness, name: &str) -> Option<ContainerStateWait
 }
 
 #[test]
-fn a_container_waits_for_its_configmap_and_starts_once_it_is_there() {
+fn container_starts_once_its_configmap_exists() {
     let mut harness = NodeHarness::new(0);
     let from = json!({"envFrom": [{"configMapRef": {"name": "recipe"}}]});
     harness.create(pod_with("oven", from, json!([])));
@@ -80,7 +80,7 @@ fn volume_mount_is_retried_with_backoff() {
     assert!(
         log.iter().all(|line| line.contains(&format!("{prefix}configmap \"recipe\" not found")))
     );
-    // After half a second, one, two, four, eight.
+    // Retries after 0.5, 1, 2, 4 and 8 s.
     assert_eq!(log.len(), 6, "{log:?}");
     harness.create(config_map("recipe", "pepper"));
     harness.run_until(40);
@@ -124,7 +124,7 @@ fn a_pod_that_waits_for_a_volume_can_be_deleted() {
 }
 
 #[test]
-fn an_image_whose_name_is_a_placeholder_is_never_fetched() {
+fn placeholder_image_is_never_pulled() {
     let mut harness = NodeHarness::new(0);
     harness.create(pod("web", |_, app| app.image = "<your-private-image>".into()));
     harness.run_until(120);
@@ -135,7 +135,7 @@ fn an_image_whose_name_is_a_placeholder_is_never_fetched() {
 }
 
 #[test]
-fn a_program_over_its_memory_limit_is_killed_even_if_it_would_end_by_itself() {
+fn short_lived_program_over_its_memory_limit_is_oom_killed() {
     let mut harness = NodeHarness::new(0);
     harness.create(pod("barn", |pod, _| {
         let limits = json!({"name": "sweep", "image": "sweep:1", "resources": {"limits": {"memory": "1Mi"}}});
@@ -177,13 +177,13 @@ impl Observer<NodeWorld> for FileUpdates {
     fn before(&mut self, _event: &prova::kernel::Event<Msg>) {}
 
     fn after(&mut self, _world: &NodeWorld, notes: &mut Vec<NoteRecord<Note>>) {
-        let files = notes.drain(..).filter(|noted| matches!(noted.note, Note::Files { .. }));
-        self.0.extend(files.map(|noted| noted.at));
+        let files = notes.drain(..).filter(|record| matches!(record.note, Note::Files { .. }));
+        self.0.extend(files.map(|record| record.at));
     }
 }
 
 #[test]
-fn files_follow_their_configmap_within_a_minute_and_a_half() {
+fn mounted_configmap_updates_within_90_seconds() {
     let mut harness = NodeHarness::new(0);
     harness.create(config_map("recipe", "salt"));
     let mounts = json!({"volumeMounts": [{"name": "conf", "mountPath": "/etc/app"}]});

@@ -15,8 +15,8 @@ use prova::observe::Observation;
 use prova::texts::Lang;
 
 use stage::{
-    ViewSelection, assert_contains, calls, cells, deliveries, filtered, inside, lanes, millis,
-    normal, page, page_text, rows, run_at, run_with_steps, secs, tables,
+    ViewSelection, assert_contains, calls, cells, default_selection, deliveries, detail_of,
+    filtered, lanes, millis, page, page_text, rows, run_at, run_with_steps, secs, tables,
 };
 
 /// The members' states, by name.
@@ -30,9 +30,9 @@ fn leader_count(page: &Page) -> usize {
 }
 
 #[test]
-fn after_the_leaders_crash_no_member_leads_and_then_exactly_one() {
+fn raft_view_shows_no_leader_after_a_crash_and_then_one() {
     let mut run = run_at("leader-election", secs(59));
-    let before = page(&run, "raft", &normal());
+    let before = page(&run, "raft", &default_selection());
     assert_eq!(leader_count(&before), 1);
     assert_contains(
         &before,
@@ -41,7 +41,7 @@ fn after_the_leaders_crash_no_member_leads_and_then_exactly_one() {
     let mut last = 1;
     for at in (60_000..66_000).step_by(50) {
         run.play_until(millis(at));
-        let raft = page(&run, "raft", &normal());
+        let raft = page(&run, "raft", &default_selection());
         last = leader_count(&raft);
         assert!(last <= 1, "{at}: {:?}", states(&raft));
         if at == 60_500 {
@@ -54,12 +54,12 @@ fn after_the_leaders_crash_no_member_leads_and_then_exactly_one() {
         }
     }
     assert_eq!(last, 1);
-    let after = page(&run, "raft", &normal());
+    let after = page(&run, "raft", &default_selection());
     let crashed: Vec<_> =
         states(&after).into_iter().filter(|(_, entry)| entry == "✖ çöktü").collect();
     assert_eq!(crashed.len(), 1);
     assert_contains(&after, &["geçmişte lidersiz kalınan süre", "1 kez", "✔ işlendi", "- yok"]);
-    let ascii = page(&run, "raft", &ViewSelection { ascii: true, ..normal() });
+    let ascii = page(&run, "raft", &ViewSelection { ascii: true, ..default_selection() });
     assert!(page_text(&ascii, Lang::Tr).contains("L lider"), "{}", page_text(&ascii, Lang::Tr));
 }
 
@@ -69,7 +69,7 @@ fn raft_view_counts_votes_during_an_election() {
     let mut vote_lines = BTreeSet::new();
     for at in (60_000..61_500).step_by(10) {
         run.play_until(millis(at));
-        let raft = page(&run, "raft", &normal());
+        let raft = page(&run, "raft", &default_selection());
         assert!(leader_count(&raft) <= 1);
         let text = page_text(&raft, Lang::Tr);
         vote_lines
@@ -86,9 +86,9 @@ fn stale_leader_is_not_marked_as_leader() {
     let cut = r#"(at: "30s", do: partition(a: [etcd(3)], b: [etcd(1), etcd(2)], name: "p"))"#;
     let mut run = run_with_steps(r#""check-quorum": false, "pre-vote": false"#, cut);
     run.play_until(secs(29));
-    assert_contains(&page(&run, "raft", &normal()), &["★ etcd-3 lider"]);
+    assert_contains(&page(&run, "raft", &default_selection()), &["★ etcd-3 lider"]);
     run.play_until(secs(45));
-    let raft = page(&run, "raft", &normal());
+    let raft = page(&run, "raft", &default_selection());
     assert_eq!(leader_count(&raft), 1, "{:?}", states(&raft));
     let old: Vec<_> = states(&raft).into_iter().filter(|(name, _)| name == "etcd-3").collect();
     assert_eq!(old, [("etcd-3".to_owned(), "▲ eski lider".to_owned())]);
@@ -98,17 +98,17 @@ fn stale_leader_is_not_marked_as_leader() {
     let pause = r#"(at: "30s", do: pause(target: etcd(3), for: "30s"))"#;
     let mut run = run_with_steps("", pause);
     run.play_until(secs(45));
-    let raft = page(&run, "raft", &normal());
+    let raft = page(&run, "raft", &default_selection());
     assert_eq!(leader_count(&raft), 1, "{:?}", states(&raft));
     assert_contains(&raft, &["✖ donduruldu (lider olduğunu sanıyor)"]);
 }
 
 /// The messages view with every message, as its key opens it.
 fn all_messages() -> ViewSelection {
-    inside(Target::Named("all".to_owned()))
+    detail_of(Target::Named("all".to_owned()))
 }
 
-/// The leader election at a moment when etcd's replication of a write is among the last messages.
+/// The leader election scenario, just after etcd has replicated a write.
 fn after_a_write() -> Run {
     run_at("leader-election", prova::kernel::SimTime::from_nanos(58_390_000_000))
 }
@@ -143,7 +143,7 @@ fn sequence_diagram_is_bounded_and_matches_deliveries() {
     assert!(lanes(&only).lanes.contains(&"etcd-1".to_owned()));
     assert_contains(&page(&run, "messages", &filtered("yokböyle")), &["uyan ileti yok: yokböyle"]);
     let start = Run::new(common::plan("first-pod"), RunOptions::default()).expect("a plan");
-    assert_contains(&page(&start, "messages", &normal()), &["Henüz hiç ileti yok."]);
+    assert_contains(&page(&start, "messages", &default_selection()), &["Henüz hiç ileti yok."]);
 }
 
 #[test]
@@ -152,7 +152,7 @@ fn selection_highlights_only_causes_and_effects() {
     let history = deliveries(&run);
     let append = history.iter().rev().filter(|entry| entry.word == "AppendEntries").nth(3);
     let chosen = append.expect("an append").id;
-    let choice = ViewSelection { chosen: Some(Target::Message(chosen)), ..normal() };
+    let choice = ViewSelection { selected: Some(Target::Message(chosen)), ..default_selection() };
     let messages = page(&run, "messages", &choice);
     let lit: BTreeSet<EventId> = lanes(&messages)
         .arrows
@@ -180,7 +180,7 @@ fn selection_highlights_only_causes_and_effects() {
     let dark = page(&run, "messages", &all_messages());
     assert!(lanes(&dark).arrows.iter().all(|arrow| !arrow.lit));
 
-    let detail = page(&run, "messages", &inside(Target::Message(chosen)));
+    let detail = page(&run, "messages", &detail_of(Target::Message(chosen)));
     assert_contains(
         &detail,
         &["ileti adı: AppendEntries", "durum: ● ulaştı", "gönderildi: ", "yolda: "],
@@ -189,19 +189,19 @@ fn selection_highlights_only_causes_and_effects() {
     let causes =
         detail.targets().into_iter().filter(|entry| matches!(entry, Target::Message(_))).count();
     assert!(causes >= 2, "{}", page_text(&detail, Lang::Tr));
-    let gone = Target::Message(EventId(1));
-    assert_contains(&page(&run, "messages", &inside(gone)), &["artık saklanmıyor"]);
+    let missing = Target::Message(EventId(1));
+    assert_contains(&page(&run, "messages", &detail_of(missing)), &["artık saklanmıyor"]);
 }
 
 #[test]
-fn a_partition_loses_messages_and_the_picture_shows_them() {
+fn diagram_shows_messages_lost_in_a_partition() {
     let run = run_at("partition", secs(100));
     let messages = page(&run, "messages", &filtered("kayıp"));
     let arrows = &lanes(&messages).arrows;
     assert!(!arrows.is_empty() && arrows.iter().all(|arrow| arrow.lost), "{arrows:?}");
     assert!(arrows.iter().any(|arrow| arrow.label.starts_with("ileti")), "{arrows:?}");
     assert_contains(&messages, &["yolda kayboldu"]);
-    let detail = page(&run, "messages", &inside(arrows[0].target.clone().expect("a target")));
+    let detail = page(&run, "messages", &detail_of(arrows[0].target.clone().expect("a target")));
     assert_contains(&detail, &["durum: ✖ kayboldu: ağ bölünmesi yolu kesti", "kayboldu: 9"]);
 }
 
@@ -212,13 +212,13 @@ fn scheduler_view_shows_the_chosen_node_and_filter_reasons() {
     let key = ObjectKey::new("default", "ilk-pod");
     let pod = seen.model.of::<prova::api::Pod>().find(|pod| pod.metadata.key() == key);
     let node = pod.expect("the pod").spec.node_name.clone();
-    let scheduler = page(&run, "scheduler", &normal());
+    let scheduler = page(&run, "scheduler", &default_selection());
     assert_contains(&scheduler, &["etkin zamanlayıcı: ★ scheduler-1", &format!("Karar: ● {node}")]);
     let decided = rows(&scheduler, "Zaman");
     assert_eq!(decided.len(), 1);
     let Some(fact @ Target::Fact(_)) = decided[0].target.clone() else { panic!("a fact") };
     for tier in [SizeTier::Small, SizeTier::Normal, SizeTier::Wide, SizeTier::Huge] {
-        let choice = ViewSelection { inside: Some(fact.clone()), tier, ..ViewSelection::default() };
+        let choice = ViewSelection { opened: Some(fact.clone()), tier, ..ViewSelection::default() };
         let decision = page(&run, "scheduler", &choice);
         let rows = rows(&decision, "Düğüm");
         assert_eq!(rows.len(), 3);
@@ -242,18 +242,18 @@ fn scheduler_view_shows_the_chosen_node_and_filter_reasons() {
         );
     }
     assert_contains(&page(&run, "scheduler", &filtered("yokböyle")), &["uyan karar yok: yokböyle"]);
-    let pod = page(&run, "scheduler", &inside(Target::Object(Kind::Pod, key)));
+    let pod = page(&run, "scheduler", &detail_of(Target::Object(Kind::Pod, key)));
     assert_contains(&pod, &["YAML"]);
 }
 
 #[test]
-fn a_created_pods_call_passes_all_stages() {
+fn pod_create_request_passes_all_stages() {
     let run = run_at("first-pod", secs(10));
     let created = calls(&run).into_iter().find(|call| {
         call.note.verb == "create" && call.note.kind == Kind::Pod && call.note.refused.is_none()
     });
     let id = created.expect("the pod was created").note.request;
-    let request = page(&run, "request", &inside(Target::Call(id)));
+    let request = page(&run, "request", &detail_of(Target::Call(id)));
     let stages: Vec<_> = rows(&request, "Aşama").into_iter().map(cells).collect();
     assert_eq!(stages.len(), 6);
     assert!(stages.iter().all(|stage| stage[1] == "✔ geçti"), "{stages:?}");
@@ -272,10 +272,10 @@ fn a_created_pods_call_passes_all_stages() {
     let list = page(&run, "request", &filtered("create Pod ilk-pod"));
     assert!(rows(&list, "Zaman").iter().any(|row| row.target == Some(Target::Call(id))));
     assert_contains(&list, &["✔ tamam"]);
-    let message = page(&run, "request", &inside(Target::Message(id)));
+    let message = page(&run, "request", &detail_of(Target::Message(id)));
     assert!(message.targets().contains(&&Target::Call(id)), "{}", page_text(&message, Lang::Tr));
-    let gone = page(&run, "request", &inside(Target::Call(EventId(1))));
-    assert_contains(&gone, &["artık saklanmıyor"]);
+    let missing = page(&run, "request", &detail_of(Target::Call(EventId(1))));
+    assert_contains(&missing, &["artık saklanmıyor"]);
 }
 
 #[test]
@@ -284,7 +284,7 @@ fn rejected_call_does_not_reach_later_stages() {
     for (name, at) in [("first-pod", 10), ("leader-election", 70), ("node-failure", 60)] {
         let run = run_at(name, secs(at));
         for call in calls(&run) {
-            let choice = inside(Target::Call(call.note.request));
+            let choice = detail_of(Target::Call(call.note.request));
             let request = page(&run, "request", &choice);
             let stages: Vec<_> = rows(&request, "Aşama").into_iter().map(cells).collect();
             let count =
@@ -307,11 +307,11 @@ fn detail_pages_have_well_formed_tables() {
     for (name, at) in [("first-pod", 8), ("leader-election", 62), ("split-vote", 61)] {
         let run = run_at(name, secs(at));
         for (id, lang) in ids.iter().flat_map(|id| [(id, Lang::Tr), (id, Lang::En)]) {
-            let choice = ViewSelection { lang, ..normal() };
+            let choice = ViewSelection { lang, ..default_selection() };
             let outer = page(&run, id, &choice);
             assert_well_formed(&outer, id);
             for target in outer.targets().into_iter().take(25) {
-                let choice = ViewSelection { inside: Some(target.clone()), ..choice.clone() };
+                let choice = ViewSelection { opened: Some(target.clone()), ..choice.clone() };
                 let inner = page(&run, id, &choice);
                 assert_ne!(inner, outer, "{id}: {target:?} opens nothing");
                 assert_well_formed(&inner, id);

@@ -21,7 +21,7 @@ pub(crate) fn run_at(name: &str, at: SimTime) -> Run {
     run
 }
 
-/// A run of three members of etcd in which `steps` happen.
+/// Runs `steps` on a three-member etcd cluster.
 pub(crate) fn run_with_steps(settings: &str, steps: &str) -> Run {
     let text = format!(
         r#"(title: "t", until: "3m", cluster: (control_planes: 3, etcd: 3,
@@ -43,8 +43,8 @@ pub(crate) fn secs(secs: u64) -> SimTime {
 
 #[derive(Clone, Default)]
 pub(crate) struct ViewSelection {
-    pub(crate) inside: Option<Target>,
-    pub(crate) chosen: Option<Target>,
+    pub(crate) opened: Option<Target>,
+    pub(crate) selected: Option<Target>,
     pub(crate) filter: TextFilter,
     pub(crate) lang: Lang,
     pub(crate) tier: SizeTier,
@@ -54,7 +54,7 @@ pub(crate) struct ViewSelection {
 pub(crate) fn page(run: &Run, id: &str, choice: &ViewSelection) -> Page {
     let view = VIEWS.iter().find(|view| view.id == id).expect("a view of that name");
     let seen = run.seen().expect("the run is observed");
-    // Pictures have tests of their own; here the same is read as a list.
+    // Pictures are tested separately, so use the list form.
     let list = view.list.map(|list| Target::Named(list.to_owned()));
     view.page(&ViewContext {
         run,
@@ -63,8 +63,8 @@ pub(crate) fn page(run: &Run, id: &str, choice: &ViewSelection) -> Page {
         lang: choice.lang,
         ascii: choice.ascii,
         tier: choice.tier,
-        chosen: choice.chosen.as_ref(),
-        inside: choice.inside.as_ref().or(list.as_ref()),
+        chosen: choice.selected.as_ref(),
+        inside: choice.opened.as_ref().or(list.as_ref()),
         raw: false,
         filter: &choice.filter,
         asks: false,
@@ -83,16 +83,16 @@ pub(crate) fn assert_contains(page: &Page, expected: &[&str]) {
     }
 }
 
-pub(crate) fn normal() -> ViewSelection {
+pub(crate) fn default_selection() -> ViewSelection {
     ViewSelection { tier: SizeTier::Normal, ..ViewSelection::default() }
 }
 
-pub(crate) fn inside(target: Target) -> ViewSelection {
-    ViewSelection { inside: Some(target), ..normal() }
+pub(crate) fn detail_of(target: Target) -> ViewSelection {
+    ViewSelection { opened: Some(target), ..default_selection() }
 }
 
 pub(crate) fn filtered(text: &str) -> ViewSelection {
-    ViewSelection { filter: TextFilter { text: text.to_owned() }, ..normal() }
+    ViewSelection { filter: TextFilter { text: text.to_owned() }, ..default_selection() }
 }
 
 pub(crate) fn tables(page: &Page) -> Vec<&Table> {
@@ -133,7 +133,7 @@ pub(crate) fn cells(row: &PageRow) -> Vec<String> {
     row.cells.iter().map(Text::letters).collect()
 }
 
-/// The rows of the table with this first heading.
+/// The rows of the table whose first column header is `head`.
 #[track_caller]
 pub(crate) fn rows<'p>(page: &'p Page, head: &str) -> Vec<&'p PageRow> {
     let table = tables(page).into_iter().find(|table| table.columns[0].head == head);

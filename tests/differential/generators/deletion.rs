@@ -18,16 +18,16 @@ fn deployment(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
     let deployment = workload(1 + rng.below(2), pod("web", 1, true));
     situation.create(DEPLOYMENT, "web", deployment.clone());
     situation.settle();
-    let held = rng.pick(&[POD, REPLICA_SET]);
-    situation.pick(held, "app=web", 0).merge(
-        held,
+    let with_finalizer = rng.pick(&[POD, REPLICA_SET]);
+    situation.pick(with_finalizer, "app=web", 0).merge(
+        with_finalizer,
         "$NAME",
         json!({"metadata": {"finalizers": [FINALIZER], "labels": {"held": "yes"}}}),
     );
     situation.settle();
     situation.delete_with(DEPLOYMENT, "web", policy);
     situation.settle();
-    set_finalizers(situation.pick(held, "held=yes", 0), held, "$NAME", &[]);
+    set_finalizers(situation.pick(with_finalizer, "held=yes", 0), with_finalizer, "$NAME", &[]);
     situation.settle();
     situation.create(DEPLOYMENT, "web", deployment);
     situation.settle();
@@ -45,10 +45,10 @@ fn owner(blocks: bool) -> Value {
 
 fn chain(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
     let names = ["top", "middle", "bottom"];
-    let held = rng.pick(&["top", "middle", "bottom", "bottom"]);
+    let with_finalizer = rng.pick(&["top", "middle", "bottom", "bottom"]);
     for (index, name) in names.into_iter().enumerate() {
         let mut metadata =
-            if name == held { json!({"finalizers": [FINALIZER]}) } else { json!({}) };
+            if name == with_finalizer { json!({"finalizers": [FINALIZER]}) } else { json!({}) };
         if index > 0 {
             metadata["ownerReferences"] = owner(!rng.one_in(4));
             situation.pick(CONFIG_MAP, &format!("name={}", names[index - 1]), 0);
@@ -58,9 +58,9 @@ fn chain(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
     situation.settle();
     situation.delete_with(CONFIG_MAP, rng.pick(&["top", "top", "middle"]), policy);
     situation.settle();
-    set_finalizers(situation, CONFIG_MAP, held, &[FINALIZER, "example.com/late"]);
+    set_finalizers(situation, CONFIG_MAP, with_finalizer, &[FINALIZER, "example.com/late"]);
     situation.settle();
-    set_finalizers(situation, CONFIG_MAP, held, &[]);
+    set_finalizers(situation, CONFIG_MAP, with_finalizer, &[]);
     situation.settle();
 }
 
@@ -77,10 +77,10 @@ fn two_owners(situation: &mut TestCase, rng: &mut SplitMix64, policy: &str) {
             patch,
         );
     }
-    let mut gone = owner(false);
-    gone[0]["name"] = json!(rng.pick(&["left", "nobody"]));
-    gone[0]["uid"] = json!("00000000-0000-4000-8000-000000000000");
-    create_named(situation, "dangling", json!({"ownerReferences": gone}));
+    let mut missing_owner = owner(false);
+    missing_owner[0]["name"] = json!(rng.pick(&["left", "nobody"]));
+    missing_owner[0]["uid"] = json!("00000000-0000-4000-8000-000000000000");
+    create_named(situation, "dangling", json!({"ownerReferences": missing_owner}));
     situation.settle();
     situation.delete_with(CONFIG_MAP, "left", policy);
     situation.settle();

@@ -4,12 +4,12 @@ use super::*;
 
 pub(super) fn generate(situation: &mut TestCase, rng: &mut SplitMix64) {
     match rng.variant(7) {
-        0 => succeeding(situation, rng),
-        1 | 2 => failing(situation, rng),
-        3 => suspended(situation, rng),
-        4 => running(situation, rng),
-        5 => refused(situation, rng),
-        _ => with_policy(situation, rng),
+        0 => success_steps(situation, rng),
+        1 | 2 => failure_steps(situation, rng),
+        3 => suspend_steps(situation, rng),
+        4 => running_steps(situation, rng),
+        5 => rejection_steps(situation, rng),
+        _ => policy_steps(situation, rng),
     }
     if rng.one_in(3) {
         situation.delete_with(JOB, "work", rng.pick(&["Background", "Foreground", "Orphan"]));
@@ -37,7 +37,7 @@ fn mode(rng: &mut SplitMix64) -> &'static str {
     rng.pick(&["NonIndexed", "Indexed"])
 }
 
-fn succeeding(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn success_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut spec = json!({"parallelism": 1 + rng.below(3)});
     if !rng.one_in(4) {
         spec["completions"] = json!(1 + rng.below(3));
@@ -50,7 +50,7 @@ fn succeeding(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
 }
 
-fn failing(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn failure_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let spec = match rng.below(3) {
         0 => {
             json!({"completions": 1 + rng.below(2), "completionMode": "Indexed", "backoffLimitPerIndex": rng.below(2)})
@@ -66,7 +66,7 @@ fn failing(situation: &mut TestCase, rng: &mut SplitMix64) {
     wait_until_finished(situation);
 }
 
-fn suspended(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn suspend_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let starts_suspended = rng.one_in(2);
     let spec = json!({"suspend": starts_suspended, "parallelism": 1 + rng.below(2), "completions": 2, "completionMode": mode(rng)});
     situation.create(JOB, "work", job(NEVER, 0, spec));
@@ -77,7 +77,7 @@ fn suspended(situation: &mut TestCase, rng: &mut SplitMix64) {
     situation.settle();
 }
 
-fn running(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn running_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let spec =
         json!({"parallelism": 2, "completions": 3, "completionMode": mode(rng), "backoffLimit": 0});
     situation.create(JOB, "work", job(NEVER, 0, spec));
@@ -92,7 +92,7 @@ fn running(situation: &mut TestCase, rng: &mut SplitMix64) {
     wait_until_finished(situation);
 }
 
-fn refused(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn rejection_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut job = job(1, 0, json!({"completions": 1 + rng.below(2), "completionMode": mode(rng)}));
     job["spec"]["template"]["spec"]["serviceAccountName"] = json!("robot");
     situation.create(JOB, "work", job);
@@ -101,7 +101,7 @@ fn refused(situation: &mut TestCase, rng: &mut SplitMix64) {
     wait_until_finished(situation);
 }
 
-fn with_policy(situation: &mut TestCase, rng: &mut SplitMix64) {
+fn policy_steps(situation: &mut TestCase, rng: &mut SplitMix64) {
     let mut spec = json!({"completions": 2, "completionMode": "Indexed"});
     let on_exit = json!({"operator": rng.pick(&["In", "NotIn"]), "values": [42]});
     let mut exit_code = rng.pick(&[42, 7]);

@@ -1,4 +1,4 @@
-//! The generators, each of which makes a situation from a seed, and the manifests that they share.
+//! Seeded test case generators and their shared manifests.
 //!
 //! A situation must be deterministic. It settles after every request that triggers a controller, gives pods
 //! that could tie different deletion costs, and stays in its namespace: it never changes a node, and the
@@ -119,7 +119,7 @@ impl SplitMix64 {
         choices[self.below(choices.len())].clone()
     }
 
-    /// An element of a JSON array.
+    /// Picks a random element of a JSON array.
     fn pick_json(&mut self, choices: Value) -> Value {
         self.pick(crate::elements(&choices))
     }
@@ -130,7 +130,7 @@ impl SplitMix64 {
     }
 }
 
-/// Seconds that outlast every situation; `nodes.py` has the same number.
+/// A number of seconds longer than any test case. Must match `nodes.py`.
 const NEVER: u32 = 100_000;
 const FINALIZER: &str = "example.com/hold";
 const HOSTNAME: &str = "kubernetes.io/hostname";

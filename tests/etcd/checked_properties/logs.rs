@@ -153,9 +153,9 @@ fn store_that_differs_from_the_committed_log_is_detected() {
     assert_eq!(loads("1"), NO_VIOLATIONS);
     assert_eq!(loads("x"), ["replica-equality"]);
     let changes = vec![("a".into(), Some("x".into()))];
-    let written = AppliedRevision { member: 2, revision: 2, changes };
+    let applied = AppliedRevision { member: 2, revision: 2, changes };
     assert_eq!(
-        violations_after(|harness| harness.checks.check_revision(&written)),
+        violations_after(|harness| harness.checks.check_revision(&applied)),
         ["replica-equality"]
     );
     assert_eq!(

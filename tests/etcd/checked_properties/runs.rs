@@ -117,7 +117,7 @@ fn load_is_deterministic_with_and_without_observers() {
 }
 
 #[test]
-fn the_write_gap_is_between_committed_writes_of_any_key() {
+fn write_gap_measures_time_between_commits_across_keys() {
     let gap = |fault: &str| {
         let steps =
             format!(r#"(at: "3s", do: etcd_load("8s", watchers: 0, mix: (put: 1))), {fault}"#);

@@ -136,9 +136,12 @@ impl Interpreter {
         let index = self.member_index(words.get(1)?)?;
         let word = |at: usize| words.get(at).copied().unwrap_or_default();
         let number = |at: usize| word(at).parse::<i64>().ok();
-        let has = |option: &str| words.contains(&option);
-        let range =
-            if has("prefix") { KeyRange::prefix(word(2)) } else { KeyRange::single(word(2)) };
+        let has_option = |option: &str| words.contains(&option);
+        let range = if has_option("prefix") {
+            KeyRange::prefix(word(2))
+        } else {
+            KeyRange::single(word(2))
+        };
         let request = match *words.first()? {
             "put" => {
                 let lease = words.iter().find_map(|word| word.strip_prefix("lease="));
@@ -146,7 +149,7 @@ impl Interpreter {
                 EtcdRequest::Put(PutRequest { lease, ..PutRequest::new(word(2), word(3)) })
             }
             "get" => {
-                let serializable = has("serializable");
+                let serializable = has_option("serializable");
                 EtcdRequest::Range(RangeRequest { serializable, ..RangeRequest::new(range) })
             }
             "del" => EtcdRequest::DeleteRange(DeleteRangeRequest::new(range)),
@@ -194,11 +197,11 @@ impl Interpreter {
         let harness = self.harness.as_mut()?;
         let begin = harness.sim.now();
         let mut lines: Vec<(SimTime, String)> = Vec::new();
-        harness.run(span, &mut |noted| {
-            if let (true, Note::Raft(note)) = (raft, &noted.note)
+        harness.run(span, &mut |record| {
+            if let (true, Note::Raft(note)) = (raft, &record.note)
                 && let Some(text) = format_raft_note(note)
             {
-                lines.push((noted.at, text));
+                lines.push((record.at, text));
             }
         });
         let mut still_open = Vec::new();

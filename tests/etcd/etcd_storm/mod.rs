@@ -42,20 +42,20 @@ struct InvariantChecker {
 }
 
 impl InvariantChecker {
-    fn check_note(&mut self, noted: &NoteRecord<Note>) {
-        if let Note::Raft(RaftNote::Role { member, term, role, .. }) = &noted.note {
+    fn check_note(&mut self, record: &NoteRecord<Note>) {
+        if let Note::Raft(RaftNote::Role { member, term, role, .. }) = &record.note {
             let before = self.terms.insert(*member, *term).unwrap_or(0);
             assert!(before <= *term, "member {member} went back from term {before} to {term}");
             if *role == RaftRole::Leader {
                 let first = *self.leaders.entry(*term).or_insert(*member);
                 assert_eq!(first, *member, "two leaders in term {term}");
             }
-        } else if let Note::Raft(RaftNote::AppliedEntry { index, term, .. }) = &noted.note {
+        } else if let Note::Raft(RaftNote::AppliedEntry { index, term, .. }) = &record.note {
             let first = *self.applied.entry(*index).or_insert(*term);
             assert_eq!(first, *term, "two different entries applied at {index}");
-        } else if let Note::Raft(RaftNote::Restored { .. }) = &noted.note {
+        } else if let Note::Raft(RaftNote::Restored { .. }) = &record.note {
             self.snapshots += 1;
-        } else if let Note::Applied(applied) = &noted.note {
+        } else if let Note::Applied(applied) = &record.note {
             let changes = format!("{:?}", applied.changes);
             let first = self.revisions.entry(applied.revision).or_insert_with(|| changes.clone());
             assert_eq!(*first, changes, "revision {} differs", applied.revision);
@@ -139,7 +139,7 @@ impl Storm {
 
     fn run(&mut self, span: Span) {
         let checker = &mut self.checker;
-        self.harness.run(span, &mut |noted| checker.check_note(noted));
+        self.harness.run(span, &mut |record| checker.check_note(record));
         self.check_watch();
         for id in self.pending.keys().copied().collect::<Vec<_>>() {
             let Some((_, result)) = self.harness.take_response(id) else { continue };
@@ -255,8 +255,8 @@ fn random_faults_lose_no_writes_with_three_or_five_members() {
     let mut snapshots = 0;
     for seed in 1..=40 {
         let members = if seed % 2 == 0 { 5 } else { 3 };
-        let (_, written, restored) = run_storm(members, seed);
-        writes += written;
+        let (_, acknowledged, restored) = run_storm(members, seed);
+        writes += acknowledged;
         snapshots += restored;
     }
     assert!(writes > 1_500, "the storms are no dead calm: {writes} writes");

@@ -1,7 +1,7 @@
 //! One of our nodes, driven the way upstream's test environment drives a `RawNode`.
 //!
-//! Upstream builds its messages at each input; we build appends in `ready`. So `ready` is called
-//! after every input, and its output is staged until the file says `process-ready`.
+//! Upstream builds messages on each input, but this implementation builds appends in `ready`. So `ready` is
+//! called after every input, and its output is buffered until `process-ready`.
 
 use std::collections::VecDeque;
 

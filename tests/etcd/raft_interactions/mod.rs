@@ -85,7 +85,7 @@ fn the_comparison_ignores_log_lines_and_notices_any_other_difference() {
     assert_eq!(run_file(file), Ok(4));
     let changes =
         [("Vote:2", "Vote:1"), ("1/4", "1/3"), ("campaign", "dance"), ("Messages:", "2->1")];
-    for (right, wrong) in changes {
-        assert!(run_file(&file.replace(right, wrong)).is_err(), "{wrong}");
+    for (original, changed) in changes {
+        assert!(run_file(&file.replace(original, changed)).is_err(), "{changed}");
     }
 }

@@ -31,7 +31,7 @@ impl Data for TestProposal {
 
 /// Drops log lines, captions, messages within one node, and headings with nothing below them.
 pub(super) fn comparable_lines<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
-    let mut kept: Vec<&str> = Vec::new();
+    let mut selected: Vec<&str> = Vec::new();
     let mut heading = None;
     let mut in_local_entries = false;
     for line in lines.map(str::trim) {
@@ -43,11 +43,11 @@ pub(super) fn comparable_lines<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<
         } else if line.starts_with("> ") {
             heading = Some(line);
         } else if !is_noise(line) {
-            kept.extend(heading.take());
-            kept.push(line);
+            selected.extend(heading.take());
+            selected.push(line);
         }
     }
-    kept
+    selected
 }
 
 fn is_noise(line: &str) -> bool {
@@ -141,7 +141,8 @@ pub(super) fn format_progress(id: NodeId, progress: &Progress, is_learner: bool)
         (progress.inflight() > 0, format!(" inflight={}", progress.inflight())),
         (progress.is_inflight_full(), "[full]".to_owned()),
     ];
-    let flags: String = flags.into_iter().filter_map(|(is, mark)| is.then_some(mark)).collect();
+    let flags: String =
+        flags.into_iter().filter_map(|(is_set, mark)| is_set.then_some(mark)).collect();
     let Progress { state, matched, next, .. } = progress;
     format!("{id}: {} match={matched} next={next}{flags}\n", state.name())
 }

@@ -232,7 +232,7 @@ fn current_term_entry_is_committed_by_a_majority() {
 /// 5.3 and figure 2: the leader counts toward the majority only for entries on its disk (diss 10.2.1 lets it
 /// write in parallel).
 #[test]
-fn the_leaders_own_copy_counts_when_it_is_durable() {
+fn leader_counts_itself_only_for_persisted_entries() {
     let mut node = new_node(1, 3);
     node.campaign();
     drain_messages(&mut node);

@@ -55,7 +55,7 @@ fn restarted_follower_does_not_vote_during_the_lease() {
 
 #[test]
 #[should_panic(expected = "a read would miss what was committed before it")]
-fn a_paused_leader_answers_a_stale_read() {
+fn paused_leader_serves_a_stale_read() {
     let mut cluster = cluster_with_lease();
     cluster.members[0].isolated = true;
     cluster.tick(2, 10, 9);

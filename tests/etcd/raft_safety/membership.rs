@@ -51,7 +51,7 @@ impl Data for TestCommand {
 }
 
 impl RaftCluster {
-    /// One step of a script in which half of the proposals change the members.
+    /// Runs one script step, with half of the proposals as membership changes.
     pub(super) fn run_step_with_conf_changes(&mut self, step: [u8; 3]) {
         let [verb, target, arg] = step;
         if !(11..=15).contains(&(verb % 32)) || verb < 128 {

@@ -395,7 +395,7 @@ impl RaftCluster {
                 self.tick(index, 1, seed >> 8);
             }
             self.run_rounds(3);
-            // Without check-quorum, a deposed leader that was removed never learns of either.
+            // Without check-quorum, a leader never learns that it was deposed and removed.
             let leaders =
                 (0..self.members.len()).filter(|index| self.node(*index).role() == Role::Leader);
             let newest = leaders.max_by_key(|index| self.node(*index).term());

@@ -40,7 +40,7 @@ fn a_late_acknowledgement_does_not_confirm_a_read_before_a_repeated_context() {
 proptest! {
     /// New reads, repeated contexts and copies of the late acknowledgement, in any order.
     #[test]
-    fn a_deposed_leader_answers_no_new_read(
+    fn deposed_leader_serves_no_new_reads(
         script in proptest::collection::vec((0..3_u8, any::<u8>()), 0..12),
     ) {
         let (mut cluster, late) = cluster_with_delayed_ack();

@@ -289,8 +289,8 @@ proptest! {
         prop_assert_eq!(original.hash_kv(0)?, together(&original_steps)?.0.hash_kv(0)?);
         prop_assert_eq!(clone.hash_kv(0)?, together(&clone_steps)?.0.hash_kv(0)?);
         let events = |store: &MvccStore| {
-            let floor = store.compacted().max(1);
-            store.events_since(floor, &KeyRange::all()).collect::<Vec<_>>()
+            let oldest = store.compacted().max(1);
+            store.events_since(oldest, &KeyRange::all()).collect::<Vec<_>>()
         };
         prop_assert_eq!(events(&original), events(&together(&original_steps)?.0));
         prop_assert_eq!(events(&clone), events(&together(&clone_steps)?.0));

@@ -7,7 +7,7 @@ use prova::wire::etcd::{
     NO_LEASE, RangeRequest, RequestOp, Revision, SortOrder, SortTarget, TxnRequest,
 };
 
-/// The pairs at one revision.
+/// The key-value pairs at one revision.
 pub(crate) type Pairs = BTreeMap<String, KeyValue>;
 
 /// The model: `maps[r]` is the state at revision `r`.

@@ -36,7 +36,7 @@ fn anonymous_caller_can_only_read_version_and_health() {
 }
 
 #[test]
-fn a_rule_for_one_name_allows_lists_that_select_that_name() {
+fn resource_name_rule_allows_lists_that_select_that_name() {
     let cluster = ReadCluster::new();
     for (rest, expected) in [
         ("/one", 200),

@@ -1,6 +1,6 @@
 //! Reads from a control plane that is dead, paused, cut off or without a quorum.
 
-use prova_rest::Handled;
+use prova_rest::RequestOutcome;
 
 use super::ReadCluster;
 
@@ -12,7 +12,7 @@ fn connections_are_refused_and_watches_end_while_no_api_server_is_alive() {
         ReadCluster::with_scenario("", r#"(at: "55s", do: crash(apiserver(1), for: "20s"))"#);
     let mut watch = cluster.watch(&format!("{PODS}?watch=true"));
     cluster.run_until(60);
-    assert!(matches!(cluster.handle("/version"), Handled::Refused));
+    assert!(matches!(cluster.handle("/version"), RequestOutcome::Refused));
     assert!(cluster.events(&mut watch).1);
     cluster.run_until(90);
     assert_eq!(cluster.response(PODS).status, 200);
@@ -24,7 +24,7 @@ fn requests_hang_while_the_api_server_is_paused_or_cut_off() {
         let mut cluster = ReadCluster::with_scenario("", &format!(r#"(at: "55s", do: {fault})"#));
         let mut watch = cluster.watch(&format!("{PODS}?watch=true"));
         cluster.run_until(60);
-        assert!(matches!(cluster.handle("/version"), Handled::Hangs), "{fault}");
+        assert!(matches!(cluster.handle("/version"), RequestOutcome::Hangs), "{fault}");
         assert_eq!(cluster.events(&mut watch), (Vec::new(), false), "{fault}");
     }
 }
@@ -36,7 +36,7 @@ fn only_consistent_reads_need_a_quorum() {
     cluster.run_until(65);
     assert_eq!([PODS, "/readyz"].map(|target| cluster.response(target).status), [200, 200]);
     cluster.run_until(75);
-    assert!(matches!(cluster.handle(PODS), Handled::Hangs));
+    assert!(matches!(cluster.handle(PODS), RequestOutcome::Hangs));
     let cached = format!("{PODS}?resourceVersion=0");
     let targets = [&cached, "/apis", "/readyz", "/livez?exclude=etcd"];
     assert_eq!(targets.map(|target| cluster.response(target).status), [200, 200, 500, 200]);

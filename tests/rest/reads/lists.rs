@@ -82,8 +82,8 @@ fn table_has_typed_cells_wide_columns_and_the_requested_object() {
     let row = &table["rows"][0];
     assert_eq!(items(&row["cells"])[..4], [json!("web"), json!("3/3"), json!(3), json!(3)]);
     assert_eq!(row["object"]["kind"], "PartialObjectMetadata");
-    let whole = cluster.get_as(&format!("{web}?includeObject=Object"), TABLE);
-    assert_eq!(whole["rows"][0]["object"], cluster.get(web));
+    let with_object = cluster.get_as(&format!("{web}?includeObject=Object"), TABLE);
+    assert_eq!(with_object["rows"][0]["object"], cluster.get(web));
     let gears = cluster.get_as(GEARS, TABLE);
     assert_eq!(strings_at(&gears["columnDefinitions"], "/name"), ["Name", "Teeth"]);
     assert_eq!(gears["rows"][0]["cells"], json!(["small", 12]));

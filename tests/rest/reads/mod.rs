@@ -14,7 +14,7 @@ use prova::lab::{Run, RunOptions};
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use prova_protocol::message::{Request, Response};
-use prova_rest::{Handled, ResponseStream, RestContext, handle};
+use prova_rest::{RequestOutcome, ResponseStream, RestContext, handle};
 use serde_json::Value;
 
 const CORE: &str = "/api/v1/namespaces/default";
@@ -60,13 +60,15 @@ impl ReadCluster {
         RestContext { sim: self.run.sim(), plan: self.run.plan(), time_offset: self.time_offset }
     }
 
-    fn handle(&self, target: &str) -> Handled {
+    fn handle(&self, target: &str) -> RequestOutcome {
         handle(self.env(), &Request::new("GET", target))
     }
 
     fn send(&self, request: &Request) -> Response {
         let handled = handle(self.env(), request);
-        let Handled::Response(response) = handled else { panic!("{request:?}: {handled:?}") };
+        let RequestOutcome::Response(response) = handled else {
+            panic!("{request:?}: {handled:?}")
+        };
         response
     }
 
@@ -87,7 +89,9 @@ impl ReadCluster {
 
     fn watch_as(&self, target: &str, accept: &str) -> ResponseStream {
         let handled = handle(self.env(), &request_with_accept(target, accept));
-        let Handled::ResponseStream(_, stream) = handled else { panic!("{target}: {handled:?}") };
+        let RequestOutcome::ResponseStream(_, stream) = handled else {
+            panic!("{target}: {handled:?}")
+        };
         stream
     }
 

@@ -10,7 +10,7 @@ use super::{CORE, GEARS, ReadCluster, TABLE, body, items, text};
 const LEASE: &str = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/n1";
 
 #[test]
-fn every_built_in_object_fits_its_schema_and_its_table() {
+fn built_in_objects_match_their_schemas_and_tables() {
     let cluster = ReadCluster::new();
     let others =
         [(Kind::Event, "events.k8s.io/v1"), (Kind::HorizontalPodAutoscaler, "autoscaling/v1")];

@@ -80,8 +80,8 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             check_eq("cpu", &got, &expect["cpu_m"].is_object().then(|| zones(&expect["cpu_m"])))
         }
         "exchange" => {
-            let (desired, has) = (zones(&input["wanted_tenths"]), zones(&input["has"]));
-            let got = topology_hints::giving_and_receiving_zones(&desired, &has, 10);
+            let (desired, current) = (zones(&input["wanted_tenths"]), zones(&input["has"]));
+            let got = topology_hints::giving_and_receiving_zones(&desired, &current, 10);
             check_eq("given and got", &got, &(zones(&expect["gives"]), zones(&expect["gets"])))
         }
         "share_out" => check_zone_allocation(input, expect),
@@ -130,7 +130,7 @@ fn expand_ranges(value: &Value) -> Vec<u32> {
     list(value).flat_map(convert).collect()
 }
 
-/// A pod of a packing case as it is now, or as it was when the slices were written.
+/// A pod of a packing case, in its current state or its state when the slices were written.
 fn pod(input: &Value, number: u32, now: bool) -> Result<Arc<Pod>, String> {
     let every = |field: &str| input[field].as_u64().and_then(|number| u32::try_from(number).ok());
     let fails =
@@ -184,16 +184,16 @@ fn check_packing(input: &Value, expect: &Value) -> Result<(), String> {
     let max = input["max"].as_u64().and_then(|max| usize::try_from(max).ok()).unwrap_or(100);
     let changes =
         reconciler::plan_slice_changes(&service, &existing, (desired, &SyncScope::All), max);
-    let written = [changes.create.len(), changes.update.len(), changes.delete.len()];
-    check_eq("created, updated, deleted", &json!(written), &expect["writes"])?;
+    let counts = [changes.create.len(), changes.update.len(), changes.delete.len()];
+    check_eq("created, updated, deleted", &json!(counts), &expect["writes"])?;
     let touched = |slice: &Arc<EndpointSlice>| {
         let name = &slice.metadata.name;
         changes.update.iter().any(|changed| changed.metadata.name == *name)
             || changes.delete.iter().any(|changed| changed.metadata.name == *name)
     };
     let left = existing.iter().filter(|slice| !touched(slice)).map(|slice| slice.endpoints.len());
-    let written = changes.create.iter().chain(&changes.update).map(|slice| slice.endpoints.len());
-    let mut lengths: Vec<usize> = left.chain(written).collect();
+    let sizes = changes.create.iter().chain(&changes.update).map(|slice| slice.endpoints.len());
+    let mut lengths: Vec<usize> = left.chain(sizes).collect();
     lengths.sort_unstable();
     check_eq("endpoints in the slices", &json!(lengths), &expect["lengths"])?;
     check_eq("must be repeated", &misses, &(expect["again"] == true))
@@ -223,17 +223,21 @@ fn check_zone_allocation(input: &Value, expect: &Value) -> Result<(), String> {
     if !error.starts_with(expected) || error.is_empty() != expected.is_empty() {
         return Err(format!("refused: got {error:?}, expected {expected:?}"));
     }
-    let written = || changes.create.iter().chain(&changes.update);
+    let changed_slices = || changes.create.iter().chain(&changes.update);
     let zone =
         |endpoint: &Endpoint| endpoint.hints.zones().first().map(|hint| hint.name.to_string());
     if expect["zones"].is_array() {
         let convert = |slice: &EndpointSlice| slice.endpoints.iter().map(zone).collect::<Vec<_>>();
-        check_eq("zones", &json!(written().map(convert).collect::<Vec<_>>()), &expect["zones"])?;
+        check_eq(
+            "zones",
+            &json!(changed_slices().map(convert).collect::<Vec<_>>()),
+            &expect["zones"],
+        )?;
     }
     let Some(elsewhere) = expect["elsewhere"].as_u64() else { return Ok(()) };
     let mut counts: BTreeMap<String, u64> = BTreeMap::new();
     let mut away = 0;
-    for endpoint in written().flat_map(|slice| &slice.endpoints) {
+    for endpoint in changed_slices().flat_map(|slice| &slice.endpoints) {
         let Some(zone) = zone(endpoint) else { continue };
         away += u64::from(endpoint.zone != zone);
         *counts.entry(zone).or_default() += 1;

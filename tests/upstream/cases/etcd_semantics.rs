@@ -21,7 +21,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     replay(case, 0).or_else(|error| replay(case, STEP_DOWN_MS).map_err(|_| error))
 }
 
-/// By then a leader without a majority has stepped down.
+/// The time after which a leader without a majority has stepped down.
 const STEP_DOWN_MS: u64 = 3000;
 
 fn replay(case: &ConformanceCase, after_kill_ms: u64) -> Result<(), String> {
@@ -185,7 +185,7 @@ fn find_mismatch(got: &Value, expected: &Value) -> Option<String> {
     })
 }
 
-/// Whether this is an element of what `watch_read` gives.
+/// Whether the value is a response from `watch_read`.
 fn is_watch_response(response: &Value) -> bool {
     ["created", "events", "canceled"].iter().any(|field| response.get(field).is_some())
 }

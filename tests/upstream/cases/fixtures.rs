@@ -175,7 +175,7 @@ pub(crate) fn term(value: &Value) -> Result<NodeSelectorTerm, String> {
     Ok(NodeSelectorTerm { match_expressions, match_fields })
 }
 
-/// A list of terms; `null` or nothing is no selector at all.
+/// Parses a list of terms. A null or missing list means no selector.
 pub(crate) fn selector(value: Option<&Value>) -> Result<Option<NodeSelector>, String> {
     let Some(terms) = value.filter(|value| value.is_array()) else { return Ok(None) };
     let node_selector_terms = list(terms).map(term).collect::<Result<_, _>>()?;

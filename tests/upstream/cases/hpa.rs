@@ -21,7 +21,7 @@ use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};
 
-/// Late enough that every age of a case lies in the past.
+/// Late enough that any age can be subtracted.
 const NOW: SimTime = SimTime::from_secs(1_000_000);
 
 pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
@@ -95,7 +95,7 @@ fn metric(value: i64) -> PodMetric {
     PodMetric { at: Time(NOW), window: Span::mins(1), value }
 }
 
-/// Samples of the first pods; `factor` containers of each.
+/// Builds metrics for the first pods, each with `factor` containers.
 fn samples(values: &Value, factor: i64) -> PodMetricMap {
     let values = list(values).iter().filter_map(Value::as_i64);
     let sample = |(index, value)| (Str::from(format!("pod-{index}")), metric(value * factor));
@@ -191,7 +191,7 @@ fn rules(raw: &Value, mut defaults: DirectionRules) -> DirectionRules {
     defaults
 }
 
-/// Changes spread evenly over the period, all inside it.
+/// Builds scale events that are spread evenly within the period.
 fn spread_events(raw: &Value) -> Vec<ScaleEvent> {
     let changes = list(&raw["changes"]);
     let parts = u64::try_from(changes.len()).unwrap_or(u64::MAX) + 1;
@@ -238,9 +238,9 @@ fn check_stabilization(input: &Value, expect: &Value) -> Result<(), String> {
         check_eq("condition", &reason.as_str(), &expected)?;
     }
     if expect["kept"].is_array() {
-        let kept: Vec<i32> = past.iter().map(|entry| entry.replicas).collect();
+        let retained: Vec<i32> = past.iter().map(|entry| entry.replicas).collect();
         let expected: Vec<i32> = list(&expect["kept"]).iter().map(int).collect();
-        check_eq("kept", &kept, &expected)?;
+        check_eq("kept", &retained, &expected)?;
     }
     Ok(())
 }
@@ -262,11 +262,11 @@ fn scale_events(input: &Value, expect: &Value) -> Result<(), String> {
         BehaviorRules { up, down: DirectionRules::default_down() }
     });
     events.store(directions.as_ref(), (0, int(&input["store_change"])), Time(NOW));
-    let kept: Vec<(i32, bool)> =
+    let retained: Vec<(i32, bool)> =
         events.up.iter().map(|event| (event.change, event.outdated)).collect();
     let expected: Vec<(i32, bool)> = list(&expect["events_after"])
         .iter()
         .map(|pair| (int(&pair[0]), pair[1].as_bool().unwrap_or_default()))
         .collect();
-    check_eq("events", &kept, &expected)
+    check_eq("events", &retained, &expected)
 }

@@ -34,8 +34,8 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         "succeeded_indexes" => check_succeeded_indexes(input, expect),
         "has_index" => {
             let all = list(&input["intervals"]).flat_map(|value| int(&value[0])..=int(&value[1]));
-            let has = IndexIntervals::default().with(all).has(int(&input["index"]));
-            check_eq("has", &Some(has), &expect["has"].as_bool())
+            let contains = IndexIntervals::default().with(all).has(int(&input["index"]));
+            check_eq("has", &Some(contains), &expect["has"].as_bool())
         }
         "first_pending" => first_pending(input, expect),
         "duplicates" => check_duplicates(input, expect),

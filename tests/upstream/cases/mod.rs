@@ -37,7 +37,7 @@ mod world;
 
 use case::ConformanceCase;
 
-/// Runs one case: `Err` says what differed.
+/// Runs one case. The error describes the mismatch.
 pub(crate) type Runner = fn(&ConformanceCase) -> Result<(), String>;
 
 /// Maps each case file to its runner.

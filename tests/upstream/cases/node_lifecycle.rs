@@ -122,7 +122,7 @@ fn zone_state_name(state: ZoneState) -> &'static str {
     }
 }
 
-/// The newest of several moments [s] that is not after `now`.
+/// The latest of the given times, in seconds, that is not after `now`.
 fn latest(moments: &Value, now: u64) -> Option<u64> {
     list(moments).iter().filter_map(Value::as_u64).filter(|moment| *moment <= now).max()
 }
@@ -148,7 +148,7 @@ fn node(input: &Value, now: u64) -> Node {
 fn run_monitor_passes(input: &Value) -> Option<(Conditions, bool, u64)> {
     let config = config();
     let mut health = None;
-    let mut written = None;
+    let mut last_write = None;
     for now in list(&input["observe_at_s"]).iter().filter_map(Value::as_u64) {
         let node = node(input, now);
         let mut lease = Lease::default();
@@ -158,19 +158,19 @@ fn run_monitor_passes(input: &Value) -> Option<(Conditions, bool, u64)> {
         if observed.is_silent(&config, at(now))
             && let Some(conditions) = unknown_conditions(&node, at(now))
         {
-            written = Some((conditions, node.status.conditions.is_true(&READY), now));
+            last_write = Some((conditions, node.status.conditions.is_true(&READY), now));
         }
         health = Some(observed);
     }
-    written
+    last_write
 }
 
 fn monitor(input: &Value, expect: &Value) -> Result<(), String> {
-    let written = run_monitor_passes(input);
+    let last_write = run_monitor_passes(input);
     if expect["change"] == "none" {
-        return check_eq("written", &written.map(|(conditions, ..)| conditions), &None);
+        return check_eq("written", &last_write.map(|(conditions, ..)| conditions), &None);
     }
-    let Some((conditions, marked, now)) = written else {
+    let Some((conditions, marked, now)) = last_write else {
         return Err("nothing was written".to_owned());
     };
     check_eq("moment", &Some(now), &expect["at_s"].as_u64())?;
@@ -310,7 +310,7 @@ fn evict_update(input: &Value, expect: &Value) -> Result<(), String> {
     check_eviction(eviction_time(&states), input, expect)
 }
 
-/// A node whose taints change step by step: whether a timer for the pod runs after each.
+/// Changes a node's taints step by step and checks the pod's eviction timer after each step.
 fn evict_steps(input: &Value, expect: &Value) -> Result<(), String> {
     let tolerations = tolerations(&input["tolerations"]);
     let (mut timer, mut runs) = (None, Vec::new());
@@ -337,7 +337,7 @@ fn evict_steps(input: &Value, expect: &Value) -> Result<(), String> {
         .map_or(Ok(()), |deleted| check_eq("deleted", &timer.is_some(), &deleted))
 }
 
-/// Every text in `value` with the name of its field, at any depth.
+/// Recursively collects every string in `value` with its field name.
 fn collect_strings<'a>(value: &'a Value, name: &'a str, found: &mut Vec<(&'a str, &'a str)>) {
     match value {
         Value::String(text) => found.push((name, text)),
@@ -352,21 +352,21 @@ fn collect_strings<'a>(value: &'a Value, name: &'a str, found: &mut Vec<(&'a str
 /// Checks the fields of the pod's Event.
 fn event(case: &ConformanceCase) -> Result<(), String> {
     let input = case.input();
-    let mut about = vec![("test", text_or(case.raw(), "test", "")), ("kind", case.kind())];
-    collect_strings(input, "input", &mut about);
-    let cancels = about.iter().any(|(_, text)| text.to_ascii_lowercase().contains("cancel"));
+    let mut fields = vec![("test", text_or(case.raw(), "test", "")), ("kind", case.kind())];
+    collect_strings(input, "input", &mut fields);
+    let cancels = fields.iter().any(|(_, text)| text.to_ascii_lowercase().contains("cancel"));
     let notice = if cancels { EvictionEvent::Cancelled } else { EvictionEvent::Marked };
     let pod = text_or(input, "pod", "test/test");
     let (namespace, name) = pod.split_once('/').unwrap_or((pod, pod));
-    let PendingEvent { about, kind, reason, message } =
+    let PendingEvent { about: fields, kind, reason, message } =
         notice.about(&ObjectKey::new(namespace, name));
     let fields = [
         ("reason", reason.to_string()),
         ("type", format!("{kind:?}")),
         ("message", message.to_string()),
-        ("kind", about.kind.to_string()),
-        ("namespace", about.namespace.to_string()),
-        ("name", about.name.to_string()),
+        ("kind", fields.kind.to_string()),
+        ("namespace", fields.namespace.to_string()),
+        ("name", fields.name.to_string()),
     ];
     let mut expected = Vec::new();
     collect_strings(case.expect(), "message", &mut expected);
@@ -388,8 +388,8 @@ fn evict_many(input: &Value, expect: &Value) -> Result<(), String> {
         let got = eviction_time(&[tolerated_time("node1", &taints, &tolerations(pairs))]);
         let got = got.map(|at| at.0.since(SimTime::from_secs(T0)).as_secs());
         check_eq(name, &got, &expected)?;
-        let kept = list(&expect["kept"]).iter().any(|kept| kept == name);
-        check_eq("kept", &got.is_none(), &kept)?;
+        let is_kept = list(&expect["kept"]).iter().any(|pod| pod == name);
+        check_eq("kept", &got.is_none(), &is_kept)?;
     }
     Ok(())
 }

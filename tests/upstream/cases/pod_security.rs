@@ -16,9 +16,9 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     match case.kind() {
         "check" => check(input, expect),
-        "standard" => standard(input, expect),
-        "policy" => policy(input, expect),
-        "namespace" => namespace(input, expect),
+        "standard" => check_standard(input, expect),
+        "policy" => check_policy(input, expect),
+        "namespace" => check_namespace_update(input, expect),
         "update" => {
             let (now, before) = (pod(input["pod"].clone())?, pod(input["old"].clone())?);
             let (now, before) = (Pod::of(&now).ok_or("no pod")?, Pod::of(&before).ok_or("no pod")?);
@@ -65,8 +65,8 @@ fn check(input: &Value, expect: &Value) -> Result<(), String> {
     check_eq("detail", &detail, &text_or(expect, "detail", ""))
 }
 
-/// A whole standard, in each of its `versions` from the first to the last, or in the newest.
-fn standard(input: &Value, expect: &Value) -> Result<(), String> {
+/// Checks a whole standard in each of `versions`, or in the latest version.
+fn check_standard(input: &Value, expect: &Value) -> Result<(), String> {
     let bounds = &input["versions"];
     let versions = number(&bounds[0], LATEST_MINOR)..=number(&bounds[1], LATEST_MINOR);
     let versions: Vec<Option<u32>> =
@@ -86,13 +86,13 @@ fn standard(input: &Value, expect: &Value) -> Result<(), String> {
     Ok(())
 }
 
-fn policy(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_policy(input: &Value, expect: &Value) -> Result<(), String> {
     let (policy, errors) = NamespacePolicy::read(&labels(&input["labels"])?);
     let NamespacePolicy { enforce, audit, warn } = policy;
-    for (mode, standard) in [("enforce", enforce), ("audit", audit), ("warn", warn)] {
+    for (mode, check_standard) in [("enforce", enforce), ("audit", audit), ("warn", warn)] {
         check_eq(
             mode,
-            &standard.to_string().as_str(),
+            &check_standard.to_string().as_str(),
             &text_or(expect, mode, "privileged:latest"),
         )?;
     }
@@ -100,7 +100,7 @@ fn policy(input: &Value, expect: &Value) -> Result<(), String> {
 }
 
 /// Checks a namespace label update. Each pod's violation comes from its `error` annotation.
-fn namespace(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_namespace_update(input: &Value, expect: &Value) -> Result<(), String> {
     let now = labels(&input["labels"])?;
     let before = input.get("old").map(labels).transpose()?;
     let errors = label_errors(&now, before.as_ref());

@@ -106,7 +106,7 @@ fn anti_affinity_terms(raw: &Value) -> Vec<Value> {
     }
 }
 
-/// A pod out of `[name, priority, cpu_m, memory, {start?, labels?, antiAffinity?}]`.
+/// Builds a pod from `[name, priority, cpu_m, memory, {start?, labels?, antiAffinity?}]`.
 fn pod(raw: &Value, node: &str, uid: u64) -> Result<Pod, String> {
     let requests = json!({
         "cpu": format!("{}m", fixtures::number(&raw[2])?),
@@ -158,8 +158,8 @@ fn find_candidates(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candida
     let mut nodes: Vec<NodeId> = snapshot.order().to_vec();
     nodes.sort_by_key(|node| snapshot.node(*node).name.clone());
     let argument = |name: &str, default: u64| {
-        let given = input["args"].get(name).and_then(Value::as_u64);
-        usize::try_from(given.unwrap_or(default)).unwrap_or(usize::MAX)
+        let value = input["args"].get(name).and_then(Value::as_u64);
+        usize::try_from(value.unwrap_or(default)).unwrap_or(usize::MAX)
     };
     let (percentage, absolute) =
         (argument("minCandidateNodesPercentage", 10), argument("minCandidateNodesAbsolute", 100));

@@ -1,4 +1,4 @@
-//! `k8s/printers`: what `kubectl get` shows.
+//! `k8s/printers`: the output of `kubectl get`.
 
 use prova::api::{Kind, Object, Time};
 use serde_json::{Value, json};

@@ -21,7 +21,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     match case.kind() {
         "phase" => check_phase(input, expect),
         "should_restart" => check_should_restart(input, expect),
-        "container_lost" => container_lost(input, expect),
+        "container_lost" => check_container_lost(input, expect),
         "backoff" => check_backoff(input, expect),
         "requeue_delay" => check_requeue_delay(input, expect),
         "probe" => check_probe_thresholds(input, expect),
@@ -147,7 +147,7 @@ fn check_should_restart(input: &Value, expect: &Value) -> Result<(), String> {
     Ok(())
 }
 
-fn container_lost(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_container_lost(input: &Value, expect: &Value) -> Result<(), String> {
     let name = "c";
     let previous = match input["previous"].as_str() {
         Some(word) => status(name, word)?,
@@ -157,14 +157,14 @@ fn container_lost(input: &Value, expect: &Value) -> Result<(), String> {
         Some(word) => parse_run(word)?,
         None => LastRun::Never,
     };
-    let known = ObservedContainer { newest, ..Default::default() };
+    let observed = ObservedContainer { newest, ..Default::default() };
     let deleting = input["pod_deleting"].as_bool().unwrap_or(false);
     let has_init = input["has_init_containers"].as_bool().unwrap_or(false);
     let container = Container { name: name.into(), ..Default::default() };
     let got = container_status(
         &container,
         previous.as_ref(),
-        &known,
+        &observed,
         PodStatusContext { deleting, has_init },
     );
     let ContainerState { waiting, running, terminated } = &got.state;
@@ -229,7 +229,7 @@ fn check_backoff(input: &Value, expect: &Value) -> Result<(), String> {
         }
     }
     match expect["entry_kept"].as_bool() {
-        Some(kept) => check_eq("entry_kept", &back_off.contains(&key), &kept),
+        Some(expected) => check_eq("entry_kept", &back_off.contains(&key), &expected),
         None => Ok(()),
     }
 }
@@ -285,13 +285,13 @@ fn check_probe_thresholds(input: &Value, expect: &Value) -> Result<(), String> {
     let (mut results, mut decided) = (Vec::new(), Vec::new());
     for answer in answers {
         let success = answer.as_bool().unwrap_or(answer.as_str() == Some("success"));
-        let known = thresholds.observe(kind, &probe, success).is_some();
+        let is_decided = thresholds.observe(kind, &probe, success).is_some();
         results.push(thresholds.result(kind));
-        decided.push(known || decided.last() == Some(&true));
+        decided.push(is_decided || decided.last() == Some(&true));
     }
     let words: Vec<&str> =
         results.iter().map(|good| if *good { "success" } else { "failure" }).collect();
-    let unknown = |known: &bool| kind == ProbeKind::Startup && !known;
+    let unknown = |is_decided: &bool| kind == ProbeKind::Startup && !is_decided;
     let exact: Vec<&str> = words
         .iter()
         .zip(&decided)

@@ -45,8 +45,8 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             check_eq("order", &(a.cmp(&b) as i32), &number(expect, "cmp"))
         }
         "scaled_value" => {
-            let one = parse_quantity(&format!("1e{}", number(input, "one_at_power")))?;
-            let got = one.scaled_value(number(input, "read_at_power"));
+            let unit = parse_quantity(&format!("1e{}", number(input, "one_at_power")))?;
+            let got = unit.scaled_value(number(input, "read_at_power"));
             check_eq("value", &Some(got), &expect["value"].as_i64())
         }
         "add" | "sub" => {

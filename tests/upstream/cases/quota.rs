@@ -8,7 +8,7 @@ use super::case::{ConformanceCase, check_eq, text_or};
 
 const NOW: SimTime = SimTime::from_secs(10_000);
 
-/// Every scope that is about pods.
+/// The quota scopes that apply to pods.
 const SCOPES: [&str; 6] = [
     "Terminating",
     "NotTerminating",

@@ -39,7 +39,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             let got = ranking.compare(&a, &b) == Ordering::Equal;
             check_eq("equal", &Some(got), &expect["equal"].as_bool())
         }
-        // Upstream sorts these without buckets of ages, which only makes the order finer.
+        // Upstream sorts these without age buckets, which only makes the order more precise.
         "order" => check_order(input, expect, DeletionOrder { logarithmic: false, ..ranking }),
         _ => case.unknown_kind(),
     }

@@ -1,4 +1,4 @@
-//! `k8s/rolling_update`: the arithmetic of rollouts.
+//! `k8s/rolling_update`: rollout replica calculations.
 
 use std::sync::Arc;
 
@@ -42,11 +42,11 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         }
         "timed_out" => check_timed_out(input, expect),
         "scale" => check_scale(input, expect),
-        "cleanup" => cleanup(case),
-        "rs_fraction" => fraction(input, expect),
-        "rs_annotations_need_update" => annotations(input, expect),
+        "cleanup" => check_cleanup(case),
+        "rs_fraction" => check_fraction(input, expect),
+        "rs_annotations_need_update" => check_annotations(input, expect),
         "template_equal" => check_template_equal(input, expect),
-        "find_new_rs" => find_new(input, expect),
+        "find_new_rs" => check_find_new_replica_set(input, expect),
         "reconcile_new_rs" => reconcile_new(input, expect),
         "reconcile_old_rs" => reconcile_old(input, expect),
         "cleanup_unhealthy" => cleanup_unhealthy(input, expect),
@@ -199,7 +199,7 @@ fn check_scale(input: &Value, expect: &Value) -> Result<(), String> {
     check_eq("old", &got, &want)
 }
 
-fn cleanup(case: &ConformanceCase) -> Result<(), String> {
+fn check_cleanup(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     // A deletion flag next to the list, or in the note, applies to all ReplicaSets.
     let marked = |(name, mark): (&String, &Value)| {
@@ -238,7 +238,7 @@ fn is_flag_set(mark: &Value) -> bool {
     }
 }
 
-fn fraction(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_fraction(input: &Value, expect: &Value) -> Result<(), String> {
     let mut deployment = deployment(input, "deployment_replicas");
     deployment.status.replicas = int(&input["deployment_status_replicas"]);
     let mut rs = replica_set("rs", int(&input["rs_replicas"]), 0);
@@ -253,7 +253,7 @@ fn fraction(input: &Value, expect: &Value) -> Result<(), String> {
     )
 }
 
-fn annotations(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_annotations(input: &Value, expect: &Value) -> Result<(), String> {
     let mut rs = replica_set("rs", 1, 0);
     let raw = &input["annotations"];
     let pair = |field: &str, key: Str| {
@@ -288,7 +288,7 @@ fn check_template_equal(input: &Value, expect: &Value) -> Result<(), String> {
     check_eq("b = a", &Some(template_hash::equal_ignore_hash(&b, &a)), &want)
 }
 
-fn find_new(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_find_new_replica_set(input: &Value, expect: &Value) -> Result<(), String> {
     let image = |text: &str| {
         let mut template = PodTemplateSpec::default();
         template.spec.node_name = text.into();

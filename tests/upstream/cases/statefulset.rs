@@ -34,7 +34,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let expected = expect["result"].as_bool().unwrap_or_default();
     match case.kind() {
-        "update" => update(input, expect),
+        "update" => check_update(input, expect),
         "invariant" => check_invariants(input),
         "history" => check_history_limit(input, expect),
         "parent_ordinal" => {
@@ -54,7 +54,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             let pod = pod_from_case(&set, input);
             check_eq("identity", &pod_identity::identity_matches(&set, &pod), &expected)
         }
-        "storage" | "storage_repair" => storage(input, expect),
+        "storage" | "storage_repair" => check_storage(input, expect),
         "ready" => {
             let set = stateful_set("foo", 3);
             let mut pod = pod_identity::new_pod(&set, &set.spec.template, 1);
@@ -70,7 +70,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
             );
             check_eq("ready", &(counted.ready_replicas == 1), &expected)
         }
-        "owner" => owner(input, expect),
+        "owner" => check_owner(input, expect),
         "max_unavailable" => {
             let max: Option<IntOrString> = serde_json::from_value(input["maxUnavailable"].clone())
                 .map_err(|error| error.to_string())?;
@@ -126,7 +126,7 @@ fn pod_from_case(set: &StatefulSet, input: &Value) -> Pod {
     pod
 }
 
-fn storage(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_storage(input: &Value, expect: &Value) -> Result<(), String> {
     let set = stateful_set("foo", 3);
     let mut pod = pod_from_case(&set, input);
     let volume = |name: &str, claim: &Value| {
@@ -172,7 +172,7 @@ fn check_complete(input: &Value, expect: &Value) -> Result<(), String> {
     check_eq("promoted", &Some(status.current_revision == "new"), &expect["promoted"].as_bool())
 }
 
-fn owner(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_owner(input: &Value, expect: &Value) -> Result<(), String> {
     let set = stateful_set(text_or(input, "set", "foo"), 3);
     let pod = pod_identity::new_pod(&set, &set.spec.template, 1);
     let owner: Option<&OwnerReference> = pod.metadata.controller();
@@ -186,7 +186,7 @@ fn owner(input: &Value, expect: &Value) -> Result<(), String> {
 
 type SyncInvariant = fn(&StatefulSet, &[Arc<Pod>], &OperationPhases) -> Result<(), String>;
 
-/// A set with its pods and its history.
+/// A StatefulSet with its pods and revisions.
 struct StatefulSetHarness {
     set: StatefulSet,
     pods: Vec<Arc<Pod>>,
@@ -354,7 +354,7 @@ fn check_deletion_order(input: &Value) -> Result<(), String> {
     Ok(())
 }
 
-fn update(input: &Value, expect: &Value) -> Result<(), String> {
+fn check_update(input: &Value, expect: &Value) -> Result<(), String> {
     let (before, after) = (number(&input["replicas"][0]), number(&input["replicas"][1]));
     let mut harness = StatefulSetHarness::new(input, before)?;
     harness.settle()?;
@@ -403,8 +403,8 @@ fn check_invariants(input: &Value) -> Result<(), String> {
             break;
         }
     }
-    let kept = harness.pods.iter().all(|pod| before.contains(&pod.metadata.uid));
-    check_eq("pods that were kept", &kept, &!rolls)?;
+    let is_unchanged = harness.pods.iter().all(|pod| before.contains(&pod.metadata.uid));
+    check_eq("pods that were kept", &is_unchanged, &!rolls)?;
     let revisions: Vec<&str> = harness.pods.iter().map(|pod| revision_of(pod)).collect();
     check_eq("revisions", &revisions.iter().all(|revision| *revision == revisions[0]), &true)
 }

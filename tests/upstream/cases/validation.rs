@@ -1,4 +1,4 @@
-//! `k8s/validation`: which names and objects the API server refuses, and why.
+//! `k8s/validation`: API server validation of names and objects.
 
 use prova::api::validation::{self, ErrorType, FieldError};
 use prova::api::{IntOrString, Kind, Object, name_syntax};

@@ -11,7 +11,7 @@
 pub(super) const ERROR_PREFIX: &str = "error parsing regexp";
 
 /// The maximum repeat count. Nested counts are multiplied.
-const REPEATS_MAX: u32 = 1_000;
+const MAX_REPEATS: u32 = 1_000;
 
 const BAD_FLAGS: &str = "invalid or unsupported Perl syntax";
 const BAD_NAME: &str = "invalid named capture";
@@ -149,7 +149,7 @@ impl<'a> RegexTranslator<'a> {
         let start = self.rest;
         let bad_count = |text: &str| Err(syntax_error("invalid repeat count", text));
         let (min, max) = counts.unwrap_or((0, Some(1)));
-        if min.max(max.unwrap_or(0)) > REPEATS_MAX || max.is_some_and(|max| max < min) {
+        if min.max(max.unwrap_or(0)) > MAX_REPEATS || max.is_some_and(|max| max < min) {
             return bad_count(&start[..length]);
         }
         let operator = &start[..length + usize::from(start[length..].starts_with('?'))];
@@ -161,7 +161,7 @@ impl<'a> RegexTranslator<'a> {
             return Err(syntax_error("missing argument to repetition operator", operator));
         };
         let times = inner.saturating_mul(max.unwrap_or(min.max(1)));
-        if min.max(max.unwrap_or(0)) >= 2 && times > REPEATS_MAX {
+        if min.max(max.unwrap_or(0)) >= 2 && times > MAX_REPEATS {
             return bad_count(operator);
         }
         self.skip(operator.len());
@@ -199,25 +199,25 @@ impl<'a> RegexTranslator<'a> {
     /// Parses inline flags such as `(?i)`, or group flags such as `(?s-i:`.
     fn parse_flags(&mut self) -> Result<(), String> {
         let text = self.rest;
-        let (mut on, mut off) = (String::new(), None::<String>);
+        let (mut enabled, mut disabled) = (String::new(), None::<String>);
         for (index, ch) in text.char_indices().skip(2) {
             match ch {
-                'i' | 'm' | 's' | 'U' => off.as_mut().unwrap_or(&mut on).push(ch),
-                '-' if off.is_none() => off = Some(String::new()),
-                ':' | ')' if off.as_ref().is_none_or(|flags| !flags.is_empty()) => {
-                    let off = off.unwrap_or_default();
+                'i' | 'm' | 's' | 'U' => disabled.as_mut().unwrap_or(&mut enabled).push(ch),
+                '-' if disabled.is_none() => disabled = Some(String::new()),
+                ':' | ')' if disabled.as_ref().is_none_or(|flags| !flags.is_empty()) => {
+                    let disabled = disabled.unwrap_or_default();
                     // `regex-lite` rejects duplicate flags.
                     let select = |keep: &dyn Fn(char) -> bool| -> String {
                         "imsU".chars().filter(|ch| keep(*ch)).collect()
                     };
-                    let on = select(&|ch| on.contains(ch) && !off.contains(ch));
-                    let off = select(&|ch| off.contains(ch));
-                    let sign = if off.is_empty() { "" } else { "-" };
+                    let enabled = select(&|ch| enabled.contains(ch) && !disabled.contains(ch));
+                    let disabled = select(&|ch| disabled.contains(ch));
+                    let sign = if disabled.is_empty() { "" } else { "-" };
                     self.skip(index + 1);
                     if ch == ':' {
-                        self.enter_group(&format!("(?{on}{sign}{off}:"));
-                    } else if !on.is_empty() || !off.is_empty() {
-                        self.out.push_str(&format!("(?{on}{sign}{off})"));
+                        self.enter_group(&format!("(?{enabled}{sign}{disabled}:"));
+                    } else if !enabled.is_empty() || !disabled.is_empty() {
+                        self.out.push_str(&format!("(?{enabled}{sign}{disabled})"));
                     }
                     return Ok(());
                 }

@@ -1,5 +1,4 @@
-//! Resolves a rule's backend references: a Service port, in another namespace only with a
-//! ReferenceGrant.
+//! Resolves backend references to Service ports. Cross-namespace references require a ReferenceGrant.
 //!
 //! Source: kubernetes-sigs/gateway-api:apis/v1/shared_types.go `RouteConditionResolvedRefs`,
 //! apis/v1/referencegrant_types.go `ReferenceGrantSpec`.
@@ -24,7 +23,7 @@ pub enum BackendRefError {
 }
 
 impl BackendRefError {
-    /// The reason of the condition `ResolvedRefs`.
+    /// Returns the reason for the `ResolvedRefs` condition.
     pub const fn reason(self) -> &'static str {
         match self {
             BackendRefError::RefNotPermitted => "RefNotPermitted",
@@ -121,7 +120,7 @@ pub fn backend_ref_error(
 #[cfg(test)]
 mod tests {
     use super::super::REFERENCE_GRANT;
-    use super::super::tests::stored;
+    use super::super::tests::unstructured;
     use super::*;
     use crate::api::{Kind, Object};
     use serde_json::{Value, json};
@@ -130,7 +129,7 @@ mod tests {
     fn reference_grant_matches_source_and_target() {
         let check = |kind: &str, namespace: &str, to: Value| {
             let from = json!([{"group": GROUP, "kind": kind, "namespace": namespace}]);
-            let grant = stored(REFERENCE_GRANT, "g", json!({"from": from, "to": to}));
+            let grant = unstructured(REFERENCE_GRANT, "g", json!({"from": from, "to": to}));
             ReferenceGrantSpec::of(&grant).expect("a grant").allows("shop", "cart")
         };
         let services = json!([{"group": "", "kind": "Service"}]);

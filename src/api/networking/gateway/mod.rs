@@ -3,7 +3,7 @@
 //! These are custom kinds. They exist only after their CRDs are installed, and have no effect until a
 //! controller runs.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `route_attachment` | attachment of routes to listeners and hostnames |
 //! | `route_matching` | matching of requests to rules |
@@ -103,7 +103,7 @@ struct GatewaySpec {
     listeners: Vec<Listener>,
 }
 
-/// One port of a Gateway, for one host or all.
+/// A Gateway listener: a port, a protocol and an optional hostname.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Listener {
@@ -339,14 +339,14 @@ mod tests {
     use crate::api::{KindSupport, Object};
     use std::sync::Arc;
 
-    pub(super) fn stored(kind: Kind, name: &str, spec: Value) -> Arc<Unstructured> {
+    pub(super) fn unstructured(kind: Kind, name: &str, spec: Value) -> Arc<Unstructured> {
         let json = json!({"metadata": {"namespace": "shop", "name": name}, "spec": spec});
         let Ok(Object::Stored(object)) = Object::from_json(kind, json) else { panic!("{kind}") };
         object
     }
 
     pub(super) fn route(spec: Value) -> RouteRules {
-        RouteRules::of(&stored(HTTP_ROUTE, "r", spec)).expect("a route")
+        RouteRules::of(&unstructured(HTTP_ROUTE, "r", spec)).expect("a route")
     }
 
     #[test]

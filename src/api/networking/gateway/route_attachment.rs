@@ -1,4 +1,4 @@
-//! Route attachment: the Gateway listeners that accept a route, and for which hostnames.
+//! Determines which Gateway listeners accept a route, and for which hostnames.
 //!
 //! Source: kubernetes-sigs/gateway-api:apis/v1/gateway_types.go `AllowedRoutes`,
 //! apis/v1/httproute_types.go `Hostnames`, apis/v1/shared_types.go `RouteConditionAccepted`.
@@ -9,7 +9,7 @@ use crate::api::{Labels, Str};
 /// The reason that a listener rejects a route. Each variant implies that the earlier checks passed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AttachmentError {
-    /// The route names another listener.
+    /// The route references a different listener.
     NoMatchingParent,
     /// The listener does not allow the route's kind or namespace.
     NotAllowedByListeners,
@@ -18,7 +18,7 @@ pub enum AttachmentError {
 }
 
 impl AttachmentError {
-    /// The reason of the condition `Accepted`.
+    /// Returns the reason for the `Accepted` condition.
     pub const fn reason(self) -> &'static str {
         match self {
             AttachmentError::NoMatchingParent => "NoMatchingParent",

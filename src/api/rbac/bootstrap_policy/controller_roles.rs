@@ -1,4 +1,4 @@
-//! Default roles of the controllers: each has a service account of its name with least privilege.
+//! The default least-privilege roles of the controllers' service accounts.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/controller_policy.go
 //! (1.37, with the feature gates that are on by default).

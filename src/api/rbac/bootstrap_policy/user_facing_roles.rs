@@ -1,4 +1,4 @@
-//! User-facing default roles: those that an administrator binds, and those that every user has.
+//! The default user-facing roles, including those granted to all users.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go `viewRules`,
 //! `editRules`, `ClusterRoles` (1.37).

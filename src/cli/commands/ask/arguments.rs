@@ -18,7 +18,6 @@ use crate::texts::{Key as _, Lang};
 /// More threads for each core would only cost memory.
 const THREADS_PER_CORE_MAX: usize = 4;
 
-/// The output format.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum AskFormat {
     Text,
@@ -34,7 +33,7 @@ pub(super) struct AskArgs {
     pub(super) options: AskOptions,
     pub(super) keep: Option<String>,
     pub(super) junit: Option<String>,
-    /// 0 means one for each core.
+    /// 0 means one thread per core.
     pub(super) threads: usize,
     pub(super) format: AskFormat,
 }
@@ -48,7 +47,7 @@ impl AskArgs {
     }
 }
 
-/// The Turkish or the English word for a value in the help.
+/// Selects the Turkish or English placeholder for the help text.
 fn localized(lang: Lang, turkish: &'static str, english: &'static str) -> &'static str {
     if lang == Lang::Tr { turkish } else { english }
 }

@@ -27,7 +27,7 @@ const DUMP_SIGNATURE: &str = "# prova ask\n";
 /// The maximum length of a file name, without its extension.
 const MAX_STEM_LENGTH: usize = 80;
 
-/// The files of one answer.
+/// The scenario files saved for one answer.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SavedScenarios {
     pub(super) scenario: Option<String>,
@@ -43,7 +43,7 @@ pub(super) struct ScenarioSaver {
 }
 
 impl ScenarioSaver {
-    /// Errors: the exit code, after the reason was shown.
+    /// Errors: the exit code, after printing the error.
     pub(super) fn new(
         folder: &str,
         (dump, inputs): (&LoadedDump, &AskInputs),
@@ -122,7 +122,7 @@ impl ScenarioSaver {
         Ok(name)
     }
 
-    /// Errors: the exit code, after the reason was shown.
+    /// Errors: the exit code, after printing the error.
     pub(super) fn save(
         &mut self,
         answer: &QuestionAnswer,

@@ -1,4 +1,4 @@
-//! The answers of one `prova ask`, in the parts that every format shows.
+//! The report of `prova ask`, independent of the output format.
 
 use crate::api::Kind;
 use crate::ask::{

@@ -20,10 +20,10 @@ pub(super) fn truncate_rows<'t, T>(
     is_verbose: bool,
     report: &AskReport,
 ) -> (&'t [T], Option<String>) {
-    let (shown, rest) =
+    let (visible, rest) =
         rows.split_at(if is_verbose { rows.len() } else { rows.len().min(MAX_ROWS) });
     (
-        shown,
+        visible,
         (!rest.is_empty())
             .then(|| localize!(report.lang, AskReportLabel::MoreRows, count = rest.len())),
     )
@@ -94,14 +94,14 @@ pub(super) fn print_answers(report: &AskReport, from: usize, screen: &mut CliScr
 }
 
 fn print_already_broken(report: &AskReport, screen: &mut CliScreen) {
-    let (shown, more) = truncate_rows(&report.already_broken, screen.options.verbose, report);
-    if !shown.is_empty() {
+    let (visible, more) = truncate_rows(&report.already_broken, screen.options.verbose, report);
+    if !visible.is_empty() {
         screen.line(&format!(
             "\n{}",
             screen.styled(AskReportLabel::AlreadyBroken.text(report.lang), Paint::Bold)
         ));
     }
-    for (object, text) in shown {
+    for (object, text) in visible {
         print_item(
             &format!("  {}", icon_prefix(("▲", Paint::Warning), screen)),
             &format!("{object}: {text}"),

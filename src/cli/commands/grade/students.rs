@@ -1,4 +1,4 @@
-//! Finds the students of a folder, and grades one exercise of one student.
+//! Finds the student submissions in a directory and grades their exercises.
 
 #![expect(clippy::disallowed_methods, reason = "a time limit on a process needs a thread")]
 
@@ -20,7 +20,7 @@ use crate::cli::exercises::grade_workspace;
 /// Unpacked archives add a folder or two around a student's work.
 const MAX_DEPTH: usize = 3;
 
-/// The longest that one exercise may take.
+/// The timeout for grading one exercise.
 const TIME_LIMIT: Duration = Duration::from_secs(600);
 
 pub(super) struct Student {
@@ -36,7 +36,7 @@ impl Student {
     }
 }
 
-/// One student for each subfolder, in the order of their names.
+/// Returns one student per subdirectory, sorted by name.
 pub(super) fn find(folder: &Path) -> io::Result<Vec<Student>> {
     let student = |path: PathBuf| Student {
         name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(),

@@ -45,7 +45,7 @@ impl SweepInput {
         screen: &mut CliScreen,
     ) -> Result<SweepInput, CliExit> {
         let common = prepared.overrides.clone();
-        // A setting may name a further file.
+        // A setting may refer to another file.
         for setting in &args.vary {
             let overrides = with_setting(&common, Some(setting));
             prepared = load_resolved(
@@ -85,7 +85,7 @@ impl SweepInput {
 
     /// Loads one series per `--vary` value, or a single series, without running them.
     ///
-    /// Errors: the exit code, after the reason was shown.
+    /// Errors: the exit code, after printing the error.
     pub(super) fn load(&self, screen: &mut CliScreen) -> Result<Vec<SweepSeries>, CliExit> {
         let varied = self.vary.iter().map(Some);
         let load_series = |setting: Option<&String>| {

@@ -48,7 +48,7 @@ pub(super) struct SeedResult {
     pub(super) assumes_dns: bool,
     /// The values of each measure.
     pub(super) values: Vec<Vec<u64>>,
-    /// Only the kinds that no earlier seed of the same shard has.
+    /// The assumptions whose kind did not occur in an earlier seed of this shard.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     assumptions: Vec<LocalizedAssumption>,
 }
@@ -99,7 +99,7 @@ fn variant_name(assumption: &Assumption) -> String {
 
 /// The results of all seeds for one setting.
 pub(super) struct SweepSeries {
-    /// The value of `--vary`; none in a sweep without it.
+    /// The `--vary` value, if any.
     pub(super) setting: Option<String>,
     pub(super) prepared: PreparedPlan,
     pub(super) seeds: Vec<SeedResult>,
@@ -139,7 +139,7 @@ impl SweepSeries {
         results.map(|result| result.seed).collect()
     }
 
-    /// The first failure and the steps that it needs.
+    /// The first failing seed and the minimal steps that reproduce it.
     pub(super) fn shrunk_failure(&self) -> Option<(&SeedResult, &[usize])> {
         self.failed().next().zip(self.minimal_steps.as_deref())
     }

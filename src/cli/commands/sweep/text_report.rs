@@ -200,7 +200,7 @@ pub(super) fn step_source(prepared: &PreparedPlan, number: usize) -> String {
 }
 
 fn format_seeds(seeds: &[u64]) -> String {
-    let shown: Vec<String> = seeds.iter().take(MAX_LISTED_SEEDS).map(u64::to_string).collect();
+    let listed: Vec<String> = seeds.iter().take(MAX_LISTED_SEEDS).map(u64::to_string).collect();
     let more = if seeds.len() > MAX_LISTED_SEEDS { ", …" } else { "" };
-    format!("{}{more}", shown.join(", "))
+    format!("{}{more}", listed.join(", "))
 }

@@ -47,7 +47,7 @@ pub(super) struct FactAggregator {
     ready_nodes: OrderedSet<String>,
     pods: OrderedMap<ObjectKey, NarratedPod>,
     taints: OrderedSet<(String, String)>,
-    /// Deployments with a new template: only their progress is of interest.
+    /// The Deployments whose template changed. Only their rollout progress is reported.
     rolling: OrderedSet<String>,
     /// The scheduling failures already reported, to suppress repeats.
     reported: OrderedSet<(String, String)>,

@@ -3,7 +3,7 @@
 //! Without `--verbose`, routine facts are aggregated (three pods of a Deployment that become ready together
 //! are one line) and redundant ones are omitted. With it, every fact gets a line.
 //!
-//! | file | contents |
+//! | File | Contents |
 //! |---|---|
 //! | `ordered_line_buffer` | keeps lines in time order while some are incomplete |
 //! | `aggregate_facts` | selects and groups the facts to report |

@@ -22,7 +22,7 @@ use super::Exercises;
 impl Exercises {
     /// Handles `h`: shows the note on a known mistake, then the hints up to the next level.
     pub(crate) fn show_next_hint(&mut self, ui: &mut UiState) {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let Some(exercise_session) = &self.exercise_session else { return };
         let (id, total) =
             (exercise_session.exercise.id.clone(), exercise_session.exercise.hints.len());
@@ -51,7 +51,7 @@ impl Exercises {
 
     /// Handles `l`: lists all exercises with their states.
     pub(crate) fn open_exercise_list(&self, ui: &mut UiState) {
-        let (lang, ascii) = (ui.look.lang, ui.look.ascii);
+        let (lang, ascii) = (ui.display.lang, ui.display.ascii);
         let ids = embedded_assets::exercise_ids();
         let done = ids.iter().filter(|id| self.progress.state(id) == ExerciseState::Done).count();
         let args = [("done", done.to_string()), ("all", ids.len().to_string())];
@@ -86,9 +86,9 @@ impl Exercises {
 
     /// Handles `r`: asks for confirmation before resetting the exercise.
     pub(crate) fn confirm_reset(&self, ui: &mut UiState) {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         if self.exercise_session.is_none() {
-            ui.tell(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
+            ui.notify(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
             return;
         }
         let text = |key: ExercisePanelText| Text::plain(key.text(lang));
@@ -110,14 +110,14 @@ impl Exercises {
 
     /// Handles `s`: shows the solution if the exercise is done or skipped.
     pub(crate) fn show_solution(&self, ui: &mut UiState) {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let Some(exercise_session) = &self.exercise_session else {
-            ui.tell(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
+            ui.notify(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
             return;
         };
         let id = &exercise_session.exercise.id;
         if !matches!(self.progress.state(id), ExerciseState::Done | ExerciseState::Skipped) {
-            ui.tell(Role::Unknown, ui.words().text(ExercisePanelText::SolutionLater));
+            ui.notify(Role::Unknown, ui.words().text(ExercisePanelText::SolutionLater));
             return;
         }
         let text = exercise_session.exercise.solution_text();
@@ -126,10 +126,10 @@ impl Exercises {
 
     /// Marks the exercise as skipped and opens the next one.
     pub(crate) fn skip_exercise(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let Some(id) = self.exercise_session.as_ref().map(|session| session.exercise.id.clone())
         else {
-            ui.tell(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
+            ui.notify(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
             return;
         };
         if ui.warn_if_unsaved() {
@@ -143,14 +143,14 @@ impl Exercises {
         if let Some(next) = next_unfinished_exercise(&id, |id| self.progress.state(id)) {
             self.open_exercise_or_notify(ui, kubectl, next);
         }
-        ui.tell(Role::Mark, ExercisePanelText::WasSkipped.fill(lang, &[("id", id)]));
+        ui.notify(Role::Mark, ExercisePanelText::WasSkipped.fill(lang, &[("id", id)]));
     }
 
     /// Handles `e`: asks the host to open an exercise file in an editor. In an incident, opens the kubectl
     /// prompt instead.
     pub(crate) fn edit_exercise_file(&self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
         let Some(exercise_session) = &self.exercise_session else {
-            return ui.tell(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
+            return ui.notify(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
         };
         let files = exercise_session.exercise.learner_paths();
         if self.is_in_incident() && ui.session.is_some() {
@@ -162,7 +162,7 @@ impl Exercises {
             let items = files.into_iter().map(item).collect();
             ui.open_prompt_with_title(
                 PromptKind::Menu,
-                IncidentText::WhichFile.text(ui.look.lang),
+                IncidentText::WhichFile.text(ui.display.lang),
                 None,
                 items,
             );

@@ -26,13 +26,13 @@ impl Exercises {
         self.exercise_session.as_ref().is_some_and(|session| session.exercise.kind.answers())
     }
 
-    pub(crate) fn question_in<'a>(&'a self, name: &'a str, file: &str) -> &'a str {
+    pub(crate) fn question_name<'a>(&'a self, name: &'a str, file: &str) -> &'a str {
         self.exercise_session.as_ref().map_or(name, |session| session.exercise.name_in(name, file))
     }
 
     /// Opens an input line for a question. The answer is written to the learner's file.
     pub(super) fn prompt_for_answer(&self, ui: &mut UiState, name: &str) {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let question = |session: &ExerciseSession| {
             session.exercise.questions.iter().find(|question| question.name == name).cloned()
         };
@@ -90,7 +90,7 @@ impl Exercises {
         name: &str,
         input: &str,
     ) -> Result<(), String> {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let Some(session) = &self.exercise_session else { return Ok(()) };
         let unwritable = || ui.words().text(ExercisePanelText::AnswerUnwritable);
         let question = session.exercise.questions.iter().find(|question| question.name == name);

@@ -44,8 +44,8 @@ impl Exercises {
                 exercise_session.revision.with_failure(record, &exercise_session.text);
             // So far the user has only seen the result of the first seed.
             let message =
-                ExercisePanelText::SeedBroken.fill(ui.look.lang, &[("seed", seed.to_string())]);
-            return ui.tell(Role::Bad, message);
+                ExercisePanelText::SeedBroken.fill(ui.display.lang, &[("seed", seed.to_string())]);
+            return ui.notify(Role::Bad, message);
         }
         if first_passed && seeds.is_done() {
             let id = exercise_session.exercise.id.clone();
@@ -57,7 +57,7 @@ impl Exercises {
                 session.task_pane.selected = next;
             }
             ui.effects.push(Effect::Progress(id));
-            ui.tell(Role::Good, ui.words().text(ExercisePanelText::SolvedNow));
+            ui.notify(Role::Good, ui.words().text(ExercisePanelText::SolvedNow));
             ui.close_hint(true);
         }
     }
@@ -74,7 +74,7 @@ impl Exercises {
             ("played", exercise_session.seeds.played.to_string()),
             ("all", SeedResults::all().to_string()),
         ];
-        let text = ExercisePanelText::Confirming.fill(ui.look.lang, &args);
-        Some(Text::state(Role::Starting, text, ui.look.ascii))
+        let text = ExercisePanelText::Confirming.fill(ui.display.lang, &args);
+        Some(Text::state(Role::Starting, text, ui.display.ascii))
     }
 }

@@ -85,22 +85,22 @@ impl Exercises {
         let passed = ui.session.is_some() && !self.has_unanswered_question();
         let message =
             if passed { ExercisePanelText::NothingBroken } else { ExercisePanelText::NoRunNow };
-        ui.tell(Role::Unknown, message.text(ui.look.lang));
+        ui.notify(Role::Unknown, message.text(ui.display.lang));
     }
 
     /// Handles `g` in the task panel. If the check has no time to jump to, shows a notice and returns `None`.
     pub(crate) fn go_to_selected_check(&self, ui: &mut UiState) -> Option<(SimTime, CheckResult)> {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let Some((seed, line)) = self.selected_check(ui) else {
             self.notify_no_check_selected(ui);
             return None;
         };
         let Some(at) = line.at else {
-            ui.tell(Role::Unknown, ExercisePanelText::NoViolation.text(lang));
+            ui.notify(Role::Unknown, ExercisePanelText::NoViolation.text(lang));
             return None;
         };
         if ui.session.is_none() {
-            ui.tell(Role::Unknown, ExercisePanelText::NoRunNow.text(lang));
+            ui.notify(Role::Unknown, ExercisePanelText::NoRunNow.text(lang));
             return None;
         }
         if !switch_to_case_run(ui, line.case.as_deref(), seed) {
@@ -119,7 +119,7 @@ impl Exercises {
         }
         let detail = if line.sides.is_some() || line.held { &line.demand } else { &line.seen };
         let args = [("at", number_format::timestamp(lang, at)), ("seen", detail.clone())];
-        ui.tell(Role::Mark, ExercisePanelText::WentTo.fill(lang, &args));
+        ui.notify(Role::Mark, ExercisePanelText::WentTo.fill(lang, &args));
         Some((at, line))
     }
 
@@ -154,7 +154,7 @@ impl Exercises {
         });
         let mark = |line: &CheckResult| {
             let name =
-                ExercisePanelText::Mark.fill(ui.look.lang, &[("name", line.demand.as_str())]);
+                ExercisePanelText::Mark.fill(ui.display.lang, &[("name", line.demand.as_str())]);
             Some(TimelineMark { at: line.at?, kind: MarkKind::Own, name })
         };
         failed.filter(|line| line.sides.is_none()).filter_map(mark).collect()
@@ -162,14 +162,14 @@ impl Exercises {
 
     /// Handles `f` in the task panel: compares the selected check's run with the same case on a passing seed.
     pub(crate) fn compare_with_passing_seed(&self, ui: &mut UiState) {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let Some((seed, line)) = self.selected_check(ui) else {
             self.notify_no_check_selected(ui);
             return;
         };
         let Some(exercise_session) = &self.exercise_session else { return };
         if exercise_session.exercise.kind.answers() {
-            ui.tell(Role::Unknown, ExercisePanelText::OneSeed.text(lang));
+            ui.notify(Role::Unknown, ExercisePanelText::OneSeed.text(lang));
             return;
         }
         let GradingStatus::Judged(attempt) = &exercise_session.status else { return };
@@ -186,7 +186,7 @@ impl Exercises {
             } else {
                 ExercisePanelText::NoPassing
             };
-            ui.tell(Role::Unknown, message.text(lang));
+            ui.notify(Role::Unknown, message.text(lang));
             return;
         };
         let Some(now) = ui.session.as_ref().map(|session| session.now()) else { return };
@@ -208,14 +208,14 @@ impl Exercises {
 /// Switches to the branch for `case` and `seed`, forking it if needed. On failure, shows a notice and returns
 /// false.
 fn switch_to_case_run(ui: &mut UiState, case: Option<&str>, seed: u64) -> bool {
-    let lang = ui.look.lang;
+    let lang = ui.display.lang;
     if let Some(branch) = find_case_branch(ui, case, seed) {
         ui.switch_to_branch(branch);
         return true;
     }
     let base = find_case_branch(ui, case, FIRST_SEED);
     let (Some(base), Some(session)) = (base, &mut ui.session) else {
-        ui.tell(Role::Unknown, ExercisePanelText::NoRunNow.text(lang));
+        ui.notify(Role::Unknown, ExercisePanelText::NoRunNow.text(lang));
         return false;
     };
     let name = ExercisePanelText::SeedBranch.fill(lang, &[("seed", seed.to_string())]);
@@ -230,7 +230,7 @@ fn switch_to_case_run(ui: &mut UiState, case: Option<&str>, seed: u64) -> bool {
         }
         Err(error) => {
             session.current = before;
-            ui.tell(Role::Bad, error);
+            ui.notify(Role::Bad, error);
             false
         }
     }

@@ -1,4 +1,4 @@
-//! Exercises and incidents: the open one, and the learner's progress in all of them.
+//! The open exercise or incident, and the learner's exercise progress.
 
 mod exercise_commands;
 mod exercise_questions;

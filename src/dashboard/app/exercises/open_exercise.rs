@@ -84,13 +84,13 @@ pub(super) struct ExerciseSession {
 }
 
 impl Exercises {
-    pub(crate) fn sit(
+    pub(crate) fn open(
         &mut self,
         ui: &mut UiState,
         kubectl: &mut KubectlPrompt,
         id: &str,
     ) -> Result<(), String> {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let loaded = localized_exercise(id, lang)
             .ok_or_else(|| CourseMessage::NoExercise.fill(lang, &[("id", id)]))?;
         let errors = crate::course::ron_loader::errors(&loaded, lang);
@@ -124,7 +124,8 @@ impl Exercises {
     pub(crate) fn translate_exercise(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
         let Some(exercise_session) = &mut self.exercise_session else { return };
         let id = exercise_session.exercise.id.clone();
-        let Some(exercise) = localized_exercise(&id, ui.look.lang).and_then(|loaded| loaded.value)
+        let Some(exercise) =
+            localized_exercise(&id, ui.display.lang).and_then(|loaded| loaded.value)
         else {
             return;
         };
@@ -141,7 +142,7 @@ impl Exercises {
             (folder, folder.with_work(&exercise_session.exercise, None));
     }
 
-    pub(crate) fn news(
+    pub(crate) fn on_grading_update(
         &mut self,
         ui: &mut UiState,
         kubectl: &mut KubectlPrompt,
@@ -160,11 +161,11 @@ impl Exercises {
                 } else {
                     ExercisePanelText::SavedWrong
                 };
-                let message =
-                    template.fill(ui.look.lang, &[("why", summarize_error(&error, ui.look.lang))]);
+                let message = template
+                    .fill(ui.display.lang, &[("why", summarize_error(&error, ui.display.lang))]);
                 exercise_session.status = GradingStatus::Wrong(error);
                 exercise_session.seeds = SeedResults::default();
-                ui.tell(Role::Bad, message);
+                ui.notify(Role::Bad, message);
                 ui.close_hint(true);
             }
             GradingUpdate::Judged { text, mut attempt, saved } => {
@@ -176,14 +177,14 @@ impl Exercises {
                     let record = self.progress.exercises.get(&exercise_session.exercise.id);
                     revision = revision.with_failure(record, &text);
                 }
-                revision.neutralize_messages(&mut attempt.verdict, ui.look.lang);
+                revision.neutralize_messages(&mut attempt.verdict, ui.display.lang);
                 attempt.verdict.hide_causes(&exercise_session.exercise, &text);
                 exercise_session.is_untried = exercise_session.exercise.needs_more_seeds()
                     && exercise_session.exercise.is_starter_text(&text);
                 exercise_session.revision = revision;
                 self.on_graded(ui, kubectl, (text, attempt), saved);
                 if failed && revision != RevisionStatus::Current && (saved || ui.notice.is_none()) {
-                    ui.tell(Role::Warning, ui.words().text(Compatibility::OtherRevision));
+                    ui.notify(Role::Warning, ui.words().text(Compatibility::OtherRevision));
                 }
             }
             GradingUpdate::Seed { seed, lines } => self.record_seed_result(ui, seed, lines),
@@ -197,7 +198,7 @@ impl Exercises {
         (text, attempt): (String, Box<ExerciseAttempt>),
         saved: bool,
     ) {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let Some(exercise_session) = &mut self.exercise_session else { return };
         let id = exercise_session.exercise.id.clone();
         let verdict = &attempt.verdict;
@@ -253,7 +254,7 @@ impl Exercises {
                 toast
             };
             if self.seed_check_status(ui).is_none() {
-                ui.tell(toast.0, toast.1);
+                ui.notify(toast.0, toast.1);
             }
             ui.close_hint(solved);
         }
@@ -343,11 +344,11 @@ impl Exercises {
             seeds: &exercise_session.seeds,
             next: next_unfinished_exercise(id, |id| self.progress.state(id)),
             words: ui.words(),
-            ascii: ui.look.ascii,
+            ascii: ui.display.ascii,
         };
         let mut page = task.page();
         if let Some(notice) = exercise_session.revision.notice() {
-            let notice = Text::state(Role::Warning, notice.text(ui.look.lang), ui.look.ascii);
+            let notice = Text::state(Role::Warning, notice.text(ui.display.lang), ui.display.ascii);
             let offer = Text::plain(ui.words().text(Compatibility::ResetKey));
             page.blocks.insert(0, Block::Prose(vec![notice, offer]));
         }
@@ -380,7 +381,7 @@ impl Exercises {
             });
             return match next {
                 Some(id) => self.open_exercise_or_notify(ui, kubectl, id),
-                None => ui.tell(Role::Good, ui.words().text(ExercisePanelText::AllSolved)),
+                None => ui.notify(Role::Good, ui.words().text(ExercisePanelText::AllSolved)),
             };
         }
         let first = |session: &ExerciseSession| match &session.status {
@@ -405,7 +406,7 @@ impl Exercises {
 
     /// Offers to add a user action to the learner's file as a step, if the exercise allows editing steps.
     pub(crate) fn offer_to_save_action(&self, ui: &mut UiState, at: SimTime, action: &UserAction) {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let Some(exercise_session) = &self.exercise_session else { return };
         let exercise = &exercise_session.exercise;
         let open = !exercise.kind.answers()
@@ -446,8 +447,8 @@ impl Exercises {
         if ui.warn_if_unsaved() {
             return;
         }
-        if let Err(error) = self.sit(ui, kubectl, id) {
-            ui.tell(Role::Bad, error);
+        if let Err(error) = self.open(ui, kubectl, id) {
+            ui.notify(Role::Bad, error);
         }
     }
 }

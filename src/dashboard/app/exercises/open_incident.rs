@@ -25,7 +25,7 @@ use super::Exercises;
 const UNLOCK_VIEWS_HINT_LEVEL: u64 = 3;
 /// The run is extended when it reaches this length.
 const INITIAL_RUN_LENGTH: Span = Span::mins(30);
-/// The clock stops this long after the last command, since every verdict replays all of the time.
+/// The clock pauses this long after the last command, because grading replays the whole run.
 const IDLE_TIMEOUT: Span = Span::mins(2);
 const MAX_SLEEP: Span = Span::mins(10);
 
@@ -94,7 +94,7 @@ impl Exercises {
         } else {
             is_untried.then_some(IncidentText::Untried)?
         };
-        Some(Headline { says: key.text(ui.look.lang).to_owned(), ..Headline::default() })
+        Some(Headline { says: key.text(ui.display.lang).to_owned(), ..Headline::default() })
     }
 
     /// Shows a notice and returns true if the incident does not allow `command`.
@@ -111,9 +111,9 @@ impl Exercises {
         } else {
             return false;
         };
-        ui.tell(
+        ui.notify(
             Role::Unknown,
-            key.fill(ui.look.lang, &[("rung", UNLOCK_VIEWS_HINT_LEVEL.to_string())]),
+            key.fill(ui.display.lang, &[("rung", UNLOCK_VIEWS_HINT_LEVEL.to_string())]),
         );
         true
     }
@@ -176,7 +176,7 @@ impl Exercises {
                 } else {
                     format!(" ({})", line.seen)
                 };
-                let text = Text::state(role, format!("{}{detail}", line.demand), ui.look.ascii);
+                let text = Text::state(role, format!("{}{detail}", line.demand), ui.display.ascii);
                 kubectl.print_course_text(role, &text.letters());
             }
             verdict
@@ -195,7 +195,7 @@ impl Exercises {
         let text = exercise_session.exercise.text().trim_start_matches("# ").replace('`', "");
         let (title, task) = text.split_once('\n').unwrap_or_default();
         kubectl.print_section(title, task);
-        kubectl.print(Role::Faint, IncidentText::AtPrompt.text(ui.look.lang));
+        kubectl.print(Role::Faint, IncidentText::AtPrompt.text(ui.display.lang));
     }
 
     /// Runs `check`, `hint`, `task` or `sleep`. Returns false for a kubectl command.
@@ -209,7 +209,7 @@ impl Exercises {
             return false;
         }
         self.resume_incident(ui);
-        let (lang, (word, rest)) = (ui.look.lang, line.split_once(' ').unwrap_or((line, "")));
+        let (lang, (word, rest)) = (ui.display.lang, line.split_once(' ').unwrap_or((line, "")));
         let word = fold(word);
         if !["check", "denetle", "hint", "ipucu", "task", "gorev", "sleep"].contains(&word.as_str())
         {

@@ -62,7 +62,7 @@ impl Exercises {
         }));
         let hints = entries.into_iter().filter_map(|(command, label)| key_hint(command, label));
         let mut hints: Vec<KeyHint> = hints.collect();
-        if paging::overflows(&self.task_page(ui), ui.look.size) {
+        if paging::overflows(&self.task_page(ui), ui.display.size) {
             hints.insert(hints.len().min(1), ui.fixed_hint("↑↓", DashboardText::BarRead));
         }
         hints

@@ -10,7 +10,7 @@ pub(super) struct LineEditor {
     pub(super) before: String,
     /// The text after the cursor.
     pub(super) after: String,
-    /// Oldest first.
+    /// Previous lines, oldest first.
     history: Vec<String>,
     /// The recalled entry, and the line that was being typed before.
     recalled: Option<(usize, String)>,

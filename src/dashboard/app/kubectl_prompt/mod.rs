@@ -45,7 +45,7 @@ pub(super) struct KubectlPrompt {
     running: Option<RunningCommand>,
 }
 
-/// What a key press in the prompt asks the dashboard to do.
+/// A request from the prompt to the dashboard.
 pub(super) enum PromptRequest {
     Command(Command),
     /// Run this command line.
@@ -85,7 +85,6 @@ impl KubectlPrompt {
         self.editor.take();
     }
 
-    /// The input line.
     pub(super) fn line(&self) -> String {
         format!("{}{}", self.editor.before, self.editor.after)
     }
@@ -134,7 +133,7 @@ impl KubectlPrompt {
         if self.greeted.replace(ui.open_count) != Some(ui.open_count) {
             self.output.begin_command();
             for line in greeting {
-                self.output.print_line(Role::Faint, line.text(ui.look.lang));
+                self.output.print_line(Role::Faint, line.text(ui.display.lang));
             }
         }
     }
@@ -176,7 +175,7 @@ impl KubectlPrompt {
     }
 
     pub(super) fn poll_command(&mut self, ui: &mut UiState) -> bool {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let is_ready = ui.position().is_some();
         let running = self.running.take_if(|running| is_ready && !running.needs_host);
         let Some(mut running) = running else { return false };
@@ -185,7 +184,7 @@ impl KubectlPrompt {
             return true;
         }
         let Some(session) = &mut ui.session else { return true };
-        let mut progress = KubectlProgress::Waits;
+        let mut progress = KubectlProgress::Waiting;
         let changes = session.with_timeline_mut(&running.branch_name, |timeline| {
             progress = running.session.poll(timeline);
             // The first write discards all later actions, so there is at most one branch.
@@ -203,7 +202,7 @@ impl KubectlPrompt {
         output.write(Role::Warning, &stderr);
         let effect = match progress {
             KubectlProgress::Exited(_) => return true,
-            KubectlProgress::Waits => None,
+            KubectlProgress::Waiting => None,
             KubectlProgress::NeedsManifests(name) => Some(Effect::ReadManifests(name)),
             KubectlProgress::NeedsFile(name) => Some(Effect::ReadFile(name)),
             KubectlProgress::NeedsEdit(text) => Some(Effect::EditText(text)),
@@ -245,7 +244,7 @@ impl KubectlPrompt {
         } else if let Some(command) = command.filter(|_| is_waiting || is_shortcut) {
             return Some(PromptRequest::Command(command));
         } else if is_waiting {
-            ui.tell(Role::Unknown, KubectlPromptText::StillRuns.text(ui.look.lang));
+            ui.notify(Role::Unknown, KubectlPromptText::StillRuns.text(ui.display.lang));
         } else if press.key == Key::Enter {
             return self.submit_kubectl_line();
         } else if press.key == Key::Tab {
@@ -307,7 +306,7 @@ impl KubectlPrompt {
                 let args = [("count", (candidates.len() - listed.len()).to_string())];
                 self.output.print_line(
                     Role::Faint,
-                    &KubectlPromptText::MoreCandidates.fill(ui.look.lang, &args),
+                    &KubectlPromptText::MoreCandidates.fill(ui.display.lang, &args),
                 );
             }
         }
@@ -321,9 +320,9 @@ impl KubectlPrompt {
         height: usize,
         placeholder: Option<String>,
     ) -> Option<Console> {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let session = ui.session.as_ref().filter(|_| self.is_open)?;
-        let rows = self.output.visible_rows(usize::from(ui.look.size.0), height);
+        let rows = self.output.visible_rows(usize::from(ui.display.size.0), height);
         let (state, status) = if session.playing || session.seek.is_some() {
             (DashboardText::StatePlays, KubectlPromptText::Waits)
         } else if session.timeline().run().is_over() {
@@ -353,14 +352,14 @@ impl KubectlPrompt {
     }
 
     pub(super) fn kubectl_key_hints(&self, ui: &UiState) -> Vec<KeyHint> {
-        let (play, scroll) =
+        let (play_hint, scroll) =
             (ui.key_hint(Command::Play, None), ui.fixed_hint("PgUp", KubectlPromptText::BarScroll));
         let keys = if self.is_waiting() {
             let [step, fact] =
                 [Command::Forward, Command::NextFact].map(|command| ui.key_hint(command, None));
             vec![
                 Some(ui.fixed_hint("Esc", KubectlPromptText::BarStop)),
-                play,
+                play_hint,
                 step,
                 fact,
                 Some(scroll),
@@ -371,7 +370,7 @@ impl KubectlPrompt {
                 Some(ui.fixed_hint("Tab", KubectlPromptText::BarComplete)),
                 Some(ui.fixed_hint("↑↓", KubectlPromptText::BarHistory)),
                 Some(scroll),
-                play.filter(|hint| hint.key == "Space"),
+                play_hint.filter(|hint| hint.key == "Space"),
                 Some(ui.fixed_hint("Esc", DashboardText::BarClose)),
             ]
         };

@@ -26,7 +26,7 @@ const MAX_ANSWER_CHARS: usize = 60;
 pub(super) struct AnswerForm {
     /// The highlighted option. Nothing is preselected if the step has a correct answer.
     pub(super) cursor: Option<usize>,
-    /// The marked options, in the order of marking.
+    /// The selected options, in selection order.
     pub(super) marked: Vec<usize>,
     pub(super) typed: String,
     /// Enter was pressed without an answer, so pressing it again skips the question.
@@ -216,7 +216,7 @@ impl Lessons {
         exercises: &Exercises,
         id: &str,
     ) -> Vec<GuidedPathText> {
-        let exercise = localized_exercise(id, ui.look.lang).and_then(|loaded| loaded.value);
+        let exercise = localized_exercise(id, ui.display.lang).and_then(|loaded| loaded.value);
         let has_error = self.guide.as_ref().is_some_and(|guide| guide.error.is_some());
         let can_open = !has_error && exercise.is_some_and(|exercise| exercise.program.is_none());
         match (can_open, exercises.progress().state(id)) {
@@ -229,7 +229,7 @@ impl Lessons {
     }
 
     fn begin_exercise(&mut self, cx: &mut LessonContext<'_>, id: &str) {
-        let error = cx.exercises.sit(cx.ui, cx.kubectl, id).err();
+        let error = cx.exercises.open(cx.ui, cx.kubectl, id).err();
         if let Some(guide) = &mut self.guide {
             let attempts =
                 cx.exercises.progress().exercises.get(id).map_or(0, |record| record.attempts);
@@ -253,7 +253,7 @@ impl Lessons {
             && self.guide.as_ref().is_some_and(|guide| is_idle(&guide.form))
     }
 
-    /// A key in an open exercise; ignored if it is the exercise's own.
+    /// Handles a lesson key in an open exercise. Keys that the exercise handles are ignored.
     pub(super) fn handle_exercise_key(
         &mut self,
         cx: &mut LessonContext<'_>,
@@ -291,7 +291,7 @@ impl Lessons {
 
 /// Lets a learner who only presses Enter get past an exercise.
 fn offer_to_skip(ui: &mut UiState) {
-    let lang = ui.look.lang;
+    let lang = ui.display.lang;
     let item = |label: GuidedPathText, action| {
         MenuItem::new(Text::plain(label.text(lang)), Text::default(), action)
     };

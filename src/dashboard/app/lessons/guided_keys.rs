@@ -33,7 +33,7 @@ const PAGE_COMMANDS: [Command; 10] = [
 ];
 
 impl Lessons {
-    /// A key on the guided path; ignored if it does what it does anywhere else.
+    /// Handles the keys that are specific to the guided path and ignores all others.
     pub(crate) fn handle_guided_key(
         &mut self,
         cx: &mut LessonContext<'_>,
@@ -95,10 +95,10 @@ impl Lessons {
         } else if is_any_of(&[Command::Goto, Command::Panel]) {
             self.open_step_menu(cx.ui);
         } else if is_any_of(&[Command::Hint]) {
-            let title = DashboardText::HintTitle.text(cx.ui.look.lang);
+            let title = DashboardText::HintTitle.text(cx.ui.display.lang);
             cx.ui.show_text(PromptKind::Text, title, &cx.ui.words().text(GuidedPathText::Hint));
         } else {
-            cx.ui.tell(Role::Unknown, GuidedPathText::EnterContinues.text(cx.ui.look.lang));
+            cx.ui.notify(Role::Unknown, GuidedPathText::EnterContinues.text(cx.ui.display.lang));
         }
     }
 

@@ -64,7 +64,7 @@ impl Lessons {
     pub(crate) fn placeholder(&self, ui: &UiState) -> Option<String> {
         self.step_commands()?;
         let line =
-            self.suggested_command().unwrap_or(GuidedPathText::PromptDone.text(ui.look.lang));
+            self.suggested_command().unwrap_or(GuidedPathText::PromptDone.text(ui.display.lang));
         Some(strip_kubectl_prefix(line).to_owned())
     }
 
@@ -83,7 +83,7 @@ impl Lessons {
         guide.phase = WatchPhase::Finding { plays: false };
         kubectl.open_empty(ui.open_count);
         print_commentary(ui, kubectl, &commands.before);
-        kubectl.print(Role::Faint, GuidedPathText::TryIt.text(ui.look.lang));
+        kubectl.print(Role::Faint, GuidedPathText::TryIt.text(ui.display.lang));
     }
 
     /// Shows the next paragraph about the commands' output; false if none is left.
@@ -96,7 +96,7 @@ impl Lessons {
         true
     }
 
-    /// A key in the prompt; ignored if it is the prompt's own.
+    /// Handles a lesson key in the prompt. Keys that the prompt handles are ignored.
     pub(super) fn handle_kubectl_step_key(
         &mut self,
         cx: &mut LessonContext<'_>,
@@ -139,15 +139,15 @@ impl Lessons {
         KeyOutcome::Handled
     }
 
-    /// Runs `sleep`, `cat` or `ls`. Any other line is put into the prompt, and the result is true:
-    /// the caller must submit it.
+    /// Runs `sleep`, `cat` or `ls`. For any other line, fills the prompt and returns true; the caller must
+    /// submit it.
     pub(crate) fn run_line(
         &mut self,
         ui: &mut UiState,
         kubectl: &mut KubectlPrompt,
         line: &str,
     ) -> bool {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         kubectl.clear_line();
         match line.split_once(' ').unwrap_or((line, "")) {
             ("sleep", span) => {
@@ -211,7 +211,7 @@ impl Lessons {
         kubectl: &mut KubectlPrompt,
     ) -> bool {
         self.provide_manifests(ui, kubectl);
-        let (is_waiting, is_seeking) = (kubectl.is_waiting(), self.is_chasing(ui));
+        let (is_waiting, is_seeking) = (kubectl.is_waiting(), self.is_seeking(ui));
         let Some(guide) = self.guide.as_mut().filter(|_| !is_seeking) else { return false };
         let (lesson, state) = (Arc::clone(&guide.lesson), &mut guide.kubectl_step);
         let Some(LessonStep::Kubectl(commands)) = lesson.steps.get(guide.step) else {
@@ -235,7 +235,7 @@ fn print_commentary(ui: &UiState, kubectl: &mut KubectlPrompt, text: &str) {
     }
     let lead = Text::plain("▌ ");
     let paragraph = Paragraph { lead, is_code: true, ..Paragraph::new(Text::plain(text)) };
-    for row in paginate(&[paragraph], CardPlacement::Page, (ui.look.size.0, u16::MAX)).concat() {
+    for row in paginate(&[paragraph], CardPlacement::Page, (ui.display.size.0, u16::MAX)).concat() {
         let line = row.text.letters();
         kubectl.print_course_text(Role::Key, &format!("▌ {}", line.trim_start_matches(['▌', ' '])));
     }

@@ -48,7 +48,7 @@ impl Lessons {
         } else {
             self.step_text(ui, exercises, guide, placement)
         };
-        paginate(&paragraphs, placement, ui.look.size)
+        paginate(&paragraphs, placement, ui.display.size)
     }
 
     /// Builds the lesson card for the current step.
@@ -58,7 +58,7 @@ impl Lessons {
         kubectl: &KubectlPrompt,
         exercises: &Exercises,
     ) -> Option<LessonCard> {
-        let (guide, lang) = (self.guide.as_ref()?, ui.look.lang);
+        let (guide, lang) = (self.guide.as_ref()?, ui.display.lang);
         let (steps, mut step_pages) =
             (&guide.lesson.steps, self.step_pages(ui, kubectl, exercises));
         let count = step_pages.len();
@@ -106,7 +106,7 @@ impl Lessons {
     }
 
     fn card_heading(&self, ui: &UiState, guide: &GuidedPath) -> Text {
-        let (lang, LessonStep::WatchStep(watch)) = (ui.look.lang, guide.current()) else {
+        let (lang, LessonStep::WatchStep(watch)) = (ui.display.lang, guide.current()) else {
             return Text::default();
         };
         if guide.phase.is_watching() {
@@ -117,7 +117,7 @@ impl Lessons {
             let mut bookmarks =
                 session.iter().flat_map(|session| &session.timeline().run().plan().bookmarks);
             let name = bookmarks.find(|bookmark| bookmark.is_called(word));
-            let state = |name: &str| Text::state(Role::Mark, name, ui.look.ascii);
+            let state = |name: &str| Text::state(Role::Mark, name, ui.display.ascii);
             return name.map(|bookmark| state(&bookmark.name.value)).unwrap_or_default();
         };
         let (role, message) = match self.saved_prediction(guide, prediction).zip(prediction.correct)
@@ -128,7 +128,7 @@ impl Lessons {
             Some(_) => (Role::Warning, GuidedPathText::GuessedWrong),
             None => return Text::new(Role::Title, GuidedPathText::ResultTitle.text(lang)),
         };
-        Text::state(role, message.text(lang), ui.look.ascii)
+        Text::state(role, message.text(lang), ui.display.ascii)
     }
 
     fn step_text(
@@ -136,19 +136,19 @@ impl Lessons {
         ui: &UiState,
         exercises: &Exercises,
         guide: &GuidedPath,
-        place: CardPlacement,
+        placement: CardPlacement,
     ) -> Vec<Paragraph> {
         let error = guide.error.as_ref().and_then(|error| error.lines().next());
         let mut paragraphs: Vec<Paragraph> =
             error.map(|error| Paragraph::new(Text::new(Role::Bad, error))).into_iter().collect();
         let is_read = matches!(guide.current(), LessonStep::Read(_));
-        if guide.lesson.lang != ui.look.lang && is_read {
+        if guide.lesson.lang != ui.display.lang && is_read {
             paragraphs.push(message_paragraph(ui, Role::Warning, GuidedPathText::Untranslated));
         }
         paragraphs.extend(match guide.current() {
-            LessonStep::Read(blocks) => blocks_to_paragraphs(blocks, ui.look.size.0),
+            LessonStep::Read(blocks) => blocks_to_paragraphs(blocks, ui.display.size.0),
             LessonStep::Predict(prediction) => prediction_text(ui, guide, prediction),
-            LessonStep::WatchStep(watch) => self.watch_text(ui, guide, watch, place),
+            LessonStep::WatchStep(watch) => self.watch_text(ui, guide, watch, placement),
             LessonStep::Kubectl(_) if ui.session.is_none() => Vec::new(),
             LessonStep::Kubectl(_) => {
                 vec![message_paragraph(ui, Role::Plain, GuidedPathText::PromptClosed)]
@@ -170,7 +170,7 @@ impl Lessons {
         watch: &WatchStep,
         index: CardPlacement,
     ) -> Vec<Paragraph> {
-        let columns = ui.look.size.0;
+        let columns = ui.display.size.0;
         let Some(prediction) = watch.answers.as_ref().filter(|_| !guide.phase.is_watching()) else {
             return match (guide.phase.is_watching(), watch.passage.is_empty()) {
                 (true, _) => Vec::new(),
@@ -180,7 +180,7 @@ impl Lessons {
         };
         let option = |index: Option<usize>| prediction.options.get(index?).map(String::as_str);
         let guess = option(self.saved_prediction(guide, prediction));
-        let guess = guess.unwrap_or(GuidedPathText::NoGuess.text(ui.look.lang));
+        let guess = guess.unwrap_or(GuidedPathText::NoGuess.text(ui.display.lang));
         let mut paragraphs = vec![labeled_value(ui, GuidedPathText::YourGuess, Role::Plain, guess)];
         paragraphs.push(match option(prediction.correct) {
             Some(correct) => labeled_value(ui, GuidedPathText::Outcome, Role::Strong, correct),
@@ -194,7 +194,7 @@ impl Lessons {
             *text = rest.trim_start().to_owned();
         }
         let combined = [blocks_to_paragraphs(&question, columns), paragraphs.clone()].concat();
-        if paginate(&combined, index, ui.look.size).len() == 1 { combined } else { paragraphs }
+        if paginate(&combined, index, ui.display.size).len() == 1 { combined } else { paragraphs }
     }
 
     fn exercise_text(
@@ -204,7 +204,7 @@ impl Lessons {
         guide: &GuidedPath,
         id: &str,
     ) -> Vec<Paragraph> {
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let exercise = localized_exercise(id, lang).and_then(|loaded| loaded.value);
         let title = exercise.as_ref().map_or(id, |exercise| &exercise.title).to_owned();
         let args = [&guide.step_number_args()[..], &[("title", title)]].concat();
@@ -217,7 +217,7 @@ impl Lessons {
             let (role, state) = state_label(exercises.progress().state(id));
             let args = [("minutes", exercise.minutes.to_string()), ("id", id.to_owned())];
             let details = format!(" · {}", GuidedPathText::ExerciseAbout.fill(lang, &args));
-            let state = Text::state(role, state.text(lang), ui.look.ascii);
+            let state = Text::state(role, state.text(lang), ui.display.ascii);
             paragraphs.push(Paragraph::new(state.and(Role::Faint, details)).joined());
             let help = match ui.is_in_browser {
                 true => crate::texts::dashboard::exercise_panel::ExercisePanelText::NeedsInstalled
@@ -250,7 +250,7 @@ impl Lessons {
         exercises: &Exercises,
         guide: &GuidedPath,
     ) -> Vec<Paragraph> {
-        let (lang, id) = (ui.look.lang, &guide.lesson.front_matter.id);
+        let (lang, id) = (ui.display.lang, &guide.lesson.front_matter.id);
         let outline = |id: &str| chapter_outlines().iter().find(|outline| outline.head.id == id);
         let mut paragraphs = vec![message_paragraph(ui, Role::Title, GuidedPathText::ChapterDone)];
         let names = [
@@ -315,7 +315,7 @@ fn option_paragraphs(
             }
         };
         let is_chosen = form.cursor == Some(index);
-        let sign = if is_chosen { Role::Act.sign(ui.look.ascii) } else { None };
+        let sign = if is_chosen { Role::Act.sign(ui.display.ascii) } else { None };
         let lead = Text::new(Role::Key, format!("{} {}) {mark}", sign.unwrap_or(" "), index + 1));
         let text = Text::plain(text.as_str());
         Paragraph { lead, text, is_joined: index > 0, is_chosen, ..Paragraph::default() }
@@ -337,7 +337,7 @@ fn option_paragraphs(
 }
 
 fn prediction_text(ui: &UiState, guide: &GuidedPath, prediction: &Prediction) -> Vec<Paragraph> {
-    let columns = ui.look.size.0;
+    let columns = ui.display.size.0;
     let mut paragraphs = blocks_to_paragraphs(&prediction.question, columns);
     paragraphs
         .iter_mut()
@@ -354,7 +354,7 @@ fn prediction_text(ui: &UiState, guide: &GuidedPath, prediction: &Prediction) ->
     // Keep as much of the preceding text as fits. One row is reserved for the warning.
     let before = guide.step.checked_sub(1).and_then(|step| guide.lesson.steps.get(step));
     let Some(LessonStep::Read(blocks)) = before else { return paragraphs };
-    let size = (columns, ui.look.size.1.saturating_sub(u16::from(!guide.form.is_warned)));
+    let size = (columns, ui.display.size.1.saturating_sub(u16::from(!guide.form.is_warned)));
     let with_context =
         |from: usize| [blocks_to_paragraphs(&blocks[from..], columns), paragraphs.clone()].concat();
     let mut candidates = (0..blocks.len()).map(with_context);
@@ -365,20 +365,21 @@ fn prediction_text(ui: &UiState, guide: &GuidedPath, prediction: &Prediction) ->
 
 /// Renders a label and a value, aligned in columns.
 fn labeled_value(ui: &UiState, name: GuidedPathText, role: Role, value: &str) -> Paragraph {
-    let lead = Text::new(Role::Faint, format!("{:<13}", format!("{}:", name.text(ui.look.lang))));
+    let lead =
+        Text::new(Role::Faint, format!("{:<13}", format!("{}:", name.text(ui.display.lang))));
     Paragraph { lead, ..Paragraph::new(Text::new(role, value)) }.joined()
 }
 
 fn question_text(ui: &UiState, guide: &GuidedPath, question: &Quiz) -> Vec<Paragraph> {
     let (lang, input, options) =
-        (ui.look.lang, AnswerInput::for_question(question), question.options());
+        (ui.display.lang, AnswerInput::for_question(question), question.options());
     let number =
         Text::new(Role::Title, GuidedPathText::QuestionOf.fill(lang, &guide.step_number_args()));
     let ask = Text::new(Role::Strong, question.ask.as_str());
     let mut paragraphs = vec![Paragraph::new(number), Paragraph::new(ask)];
     let Some(answer) = &guide.form.submitted else {
         let unit = if let QuizKind::Number(number) = &question.kind { &number.unit } else { "" };
-        let line = Text::state(Role::Act, &guide.form.typed, ui.look.ascii);
+        let line = Text::state(Role::Act, &guide.form.typed, ui.display.ascii);
         let line = line.and(Role::Key, "▏").and(Role::Faint, format!(" {unit}"));
         paragraphs.extend(input.is_text_input().then(|| Paragraph::new(line)));
         return [paragraphs, option_paragraphs(ui, &guide.form, input, &options)].concat();
@@ -388,7 +389,7 @@ fn question_text(ui: &UiState, guide: &GuidedPath, question: &Quiz) -> Vec<Parag
         (false, true) => (Role::Good, GuidedPathText::Right),
         (false, false) => (Role::Bad, GuidedPathText::Wrong),
     };
-    paragraphs.push(Paragraph::new(Text::state(role, verdict.text(lang), ui.look.ascii)));
+    paragraphs.push(Paragraph::new(Text::state(role, verdict.text(lang), ui.display.ascii)));
     if verdict == GuidedPathText::Wrong {
         let option = |number: &str| options.get(number.parse::<usize>().ok()?.checked_sub(1)?);
         let chosen: Vec<&str> = answer.split(',').filter_map(option).map(String::as_str).collect();

@@ -105,7 +105,7 @@ impl Lessons {
     }
 
     pub(crate) fn unsaved_language(&mut self, ui: &UiState) -> Option<Lang> {
-        std::mem::take(&mut self.unsaved.language).then_some(ui.look.lang)
+        std::mem::take(&mut self.unsaved.language).then_some(ui.display.lang)
     }
 
     pub(crate) fn resume_course(&mut self, cx: &mut LessonContext<'_>, chapter: Option<&str>) {
@@ -138,7 +138,7 @@ impl Lessons {
         step: usize,
         direction: EntryDirection,
     ) {
-        let lang = cx.ui.look.lang;
+        let lang = cx.ui.display.lang;
         let missing = || Err(GuidedPathText::NoChapter.fill(lang, &[("id", id)]));
         match load_lesson(id, lang).unwrap_or_else(missing) {
             Ok(lesson) => {
@@ -157,7 +157,7 @@ impl Lessons {
             }
             Err(error) => {
                 self.leave_guided_path(cx);
-                cx.ui.tell(Role::Bad, error);
+                cx.ui.notify(Role::Bad, error);
             }
         }
     }
@@ -167,7 +167,7 @@ impl Lessons {
         self.unsaved.language = true;
         let Some(guide) = &mut self.guide else { return };
         let (id, step) = (guide.lesson.front_matter.id.clone(), guide.step);
-        let Some(Ok(lesson)) = load_lesson(&id, cx.ui.look.lang) else { return };
+        let Some(Ok(lesson)) = load_lesson(&id, cx.ui.display.lang) else { return };
         let has_same_steps = lesson.steps.len() == guide.lesson.steps.len();
         guide.lesson = Arc::new(lesson);
         // Switching languages must not discard work in an exercise or the prompt.
@@ -298,7 +298,7 @@ impl Lessons {
     }
 
     pub(super) fn open_step_menu(&self, ui: &mut UiState) {
-        let (Some(guide), lang) = (&self.guide, ui.look.lang) else { return };
+        let (Some(guide), lang) = (&self.guide, ui.display.lang) else { return };
         let record = self.lessons.chapters.get(&guide.lesson.front_matter.id);
         let reached = record.map_or(0, |record| record.reached);
         let headings = step_headings(&guide.lesson, reached, lang);

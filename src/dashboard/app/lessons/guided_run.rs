@@ -91,7 +91,7 @@ impl OpenScenario {
 impl Lessons {
     /// Opens a built-in scenario for the current step and extends its run by `extension`.
     pub(super) fn open_for_step(&mut self, ui: &mut UiState, scenario: &str, extension: Span) {
-        let built = load_builtin_scenario(scenario, ui.look.lang).and_then(|mut opened| {
+        let built = load_builtin_scenario(scenario, ui.display.lang).and_then(|mut opened| {
             if extension != Span::ZERO {
                 let plan = std::sync::Arc::make_mut(&mut opened.plan);
                 plan.until += extension;
@@ -108,7 +108,7 @@ impl Lessons {
             }
             (Err(error), Some(guide)) => {
                 let first = error.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
-                guide.error = Some(GuidedPathText::NoRun.fill(ui.look.lang, &[("why", first)]));
+                guide.error = Some(GuidedPathText::NoRun.fill(ui.display.lang, &[("why", first)]));
             }
             (Err(_), None) => {}
         }

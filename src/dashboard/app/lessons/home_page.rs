@@ -41,7 +41,7 @@ impl Lessons {
         if self.guide.is_some() {
             return Page::default();
         }
-        let lang = ui.look.lang;
+        let lang = ui.display.lang;
         let column = |head: &str, from: SizeTier, min: u16, share: u16| Column {
             head: head.to_owned(),
             from,
@@ -69,7 +69,7 @@ impl Lessons {
                 column(DashboardText::HomeName.text(lang), SizeTier::Small, 20, 0),
                 column(DashboardText::HomeTitle.text(lang), SizeTier::Small, 20, 1),
             ],
-            rows: scenario_rows(ui.look.lang),
+            rows: scenario_rows(ui.display.lang),
             empty: String::new(),
         };
         let intro = ui.words().text(DashboardText::HomeIntro);
@@ -92,7 +92,7 @@ impl Lessons {
             let head = &outline.head;
             let mut cells = vec![
                 Text::plain(chapter_number(&head.id)),
-                Text::plain(outline.title(ui.look.lang)),
+                Text::plain(outline.title(ui.display.lang)),
             ];
             let [lesson, guesses, exercise_tally, quiz] =
                 self.progress_cells(ui, exercises, outline);
@@ -117,7 +117,7 @@ impl Lessons {
         exercises: &Exercises,
         outline: &ChapterOutline,
     ) -> [Text; 4] {
-        let (lang, ascii, empty) = (ui.look.lang, ui.look.ascii, ChapterRecord::default());
+        let (lang, ascii, empty) = (ui.display.lang, ui.display.ascii, ChapterRecord::default());
         let record = self.lessons.chapters.get(&outline.head.id).unwrap_or(&empty);
         let lesson = match (record.is_read, record.reached) {
             (true, _) => Text::state(Role::Good, GuidedPathText::Read.text(lang), ascii),
@@ -168,7 +168,7 @@ impl Lessons {
         };
         let args =
             [("exercises", total(|[score, _]| score)), ("questions", total(|[_, score]| score))];
-        GuidedPathText::CourseTotals.fill(ui.look.lang, &args)
+        GuidedPathText::CourseTotals.fill(ui.display.lang, &args)
     }
 
     /// The chapter where the learner left off, or else the first chapter with an unfinished exercise.
@@ -186,11 +186,12 @@ impl Lessons {
 
 fn draft_chapters_note(ui: &UiState) -> Vec<Text> {
     let drafts = chapter_outlines().iter().filter(|outline| outline.head.draft);
-    let titles: Vec<String> = drafts.map(|outline| numbered_title(outline, ui.look.lang)).collect();
+    let titles: Vec<String> =
+        drafts.map(|outline| numbered_title(outline, ui.display.lang)).collect();
     if titles.is_empty() {
         return Vec::new();
     }
-    let text = DashboardText::HomeDrafts.fill(ui.look.lang, &[("chapters", titles.join(" · "))]);
+    let text = DashboardText::HomeDrafts.fill(ui.display.lang, &[("chapters", titles.join(" · "))]);
     vec![Text::new(Role::Faint, text)]
 }
 
@@ -202,7 +203,7 @@ fn format_progress(ui: &UiState, (done, total): (usize, usize)) -> Text {
         _ if done < total => Role::Starting,
         _ => Role::Good,
     };
-    Text::state(role, format!("{done}/{total}"), ui.look.ascii)
+    Text::state(role, format!("{done}/{total}"), ui.display.ascii)
 }
 
 /// The chapters in order. Cached, because loading them takes longer than a frame.
@@ -212,7 +213,7 @@ pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
         let translated = localized_chapter(id, Lang::En).and_then(|loaded| loaded.value);
         let english_title =
             translated.as_ref().map_or(&head, |chapter| &chapter.head).name(Lang::En).to_owned();
-        let questions = quiz::of_chapter(id).and_then(|loaded| loaded.value).unwrap_or_default();
+        let questions = quiz::chapter_quiz(id).and_then(|loaded| loaded.value).unwrap_or_default();
         let questions = questions.into_iter().map(|question| question.id).collect();
         let incidents = head.exercises.iter().filter(|id| is_incident(id)).cloned().collect();
         Some(ChapterOutline {

@@ -30,7 +30,7 @@ pub(super) struct LessonContext<'a> {
     pub(super) exercises: &'a mut Exercises,
 }
 
-/// What a lesson did with a key press.
+/// The result of passing a key press to a lesson.
 pub(super) enum KeyOutcome {
     /// The key belongs to the prompt or to the panels.
     Ignored,
@@ -53,7 +53,7 @@ impl Lessons {
         self.go_to_step(cx, step, guided_path::EntryDirection::Forward);
     }
 
-    pub(super) fn is_chasing(&self, ui: &UiState) -> bool {
+    pub(super) fn is_seeking(&self, ui: &UiState) -> bool {
         let seeks = self.guide.as_ref().is_some_and(|guide| guide.phase.is_seeking());
         ui.session.as_ref().is_some_and(|session| seeks || session.is_seeking())
     }

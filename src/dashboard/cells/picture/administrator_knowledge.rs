@@ -1,4 +1,4 @@
-//! Draws the administrator's knowledge of machines without Kubernetes, in place of the node status.
+//! Draws the machine state last seen by the administrator, in scenarios without Kubernetes.
 
 use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
@@ -36,7 +36,7 @@ fn draw_activity(
 }
 
 /// Draws the labelled three-row band above the machines.
-pub(super) fn draw_knowledge_band(
+pub(super) fn draw_last_known_band(
     canvas: &mut PictureCanvas<'_>,
     y: usize,
     person: &AdministratorView,
@@ -67,7 +67,7 @@ pub(super) fn draw_container_summary(
 }
 
 /// Draws a machine's last known state in two rows above it.
-pub(super) fn draw_node_knowledge(
+pub(super) fn draw_last_known_state(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
     available_width: usize,
@@ -104,14 +104,14 @@ pub(super) fn draw_stale_address_tables(
 }
 
 /// Draws the last known state of every machine.
-pub(super) fn draw_all_knowledge(
+pub(super) fn draw_last_known_states(
     canvas: &mut PictureCanvas<'_>,
     y: usize,
     (cluster, person): (&ClusterPicture, &AdministratorView),
     rects: &[CellRect],
 ) {
     for ((node, knowledge), rect) in cluster.nodes().zip(&person.knows).zip(rects) {
-        draw_node_knowledge(
+        draw_last_known_state(
             canvas,
             (rect.x + 2, y),
             rect.width.saturating_sub(4),

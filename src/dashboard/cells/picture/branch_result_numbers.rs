@@ -17,8 +17,8 @@ type ResultRow = [String; 3];
 const GAP: usize = 4;
 
 /// Rows for the branch names, the recovery times of the first workloads, and the lost requests.
-pub(super) fn result_rows(lang: Lang, futures: &BranchComparison, max: usize) -> Vec<ResultRow> {
-    let [old, new] = &futures.sides;
+pub(super) fn result_rows(lang: Lang, comparison: &BranchComparison, max: usize) -> Vec<ResultRow> {
+    let [old, new] = &comparison.sides;
     let mut rows = vec![[String::new(), old.name.clone(), new.name.clone()]];
     rows.extend(old.rows.iter().zip(&new.rows).take(max).map(|(old, new)| {
         let label = W::BackAt.fill(lang, &[("name", old.name.as_str())]);
@@ -36,7 +36,6 @@ pub(super) fn result_rows(lang: Lang, futures: &BranchComparison, max: usize) ->
     if rows.len() > 1 { rows } else { Vec::new() }
 }
 
-/// When a workload had all its pods again.
 fn format_recovery_time(lang: Lang, row: &WorkloadAvailability) -> String {
     match row.gaps.last().map(|gap| gap.until) {
         None => W::NeverShort.text(lang).to_owned(),

@@ -24,7 +24,7 @@ const MAX_ROWS_PER_WORKLOAD: usize = 4;
 struct BranchLayout {
     strip: TimelineStrip,
     track: AxisRange,
-    /// How many workloads are shown.
+    /// The number of workloads shown.
     rows: usize,
     /// Whether any requests were lost.
     losses: bool,

@@ -12,7 +12,7 @@ use crate::dashboard::screen_model::{AnimationState, Focus};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::texts::Lang;
 
-/// A part of the screen that is drawn on cell by cell.
+/// A screen region with cell-level drawing operations.
 pub(in crate::dashboard::cells) struct PictureCanvas<'a> {
     pub(in crate::dashboard::cells) buffer: &'a mut Buffer,
     pub(in crate::dashboard::cells) area: Rect,

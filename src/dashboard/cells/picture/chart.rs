@@ -114,7 +114,7 @@ fn draw_new_pod_label(
     }
 }
 
-/// The axis, and its labels in the row below.
+/// Draws the axis with its labels in the row below.
 fn draw_time_axis(
     canvas: &mut PictureCanvas<'_>,
     y: usize,

@@ -1,4 +1,4 @@
-//! Draws one plot of a chart as a filled area in eighths of a row, with its value axis and its rule.
+//! Draws one plot as a filled area with its value axis and reference line, at a resolution of 1/8 row.
 
 use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
@@ -72,7 +72,7 @@ impl ValueScale {
     fn new(plot: &Plot, rows: usize) -> ValueScale {
         let Some((target, _)) = plot.rule.as_ref().filter(|_| plot.subject == PlotKind::Usage)
         else {
-            // Any other rule is drawn through the middle of the highest row.
+            // Other reference lines are centred in the top row.
             let halves = rows as u64 * 2;
             let below = halves.saturating_sub(u64::from(plot.rule.is_some()));
             return ValueScale { rows, top: mul_div(plot.axis_max(), below, halves), target: None };
@@ -198,7 +198,7 @@ pub(super) fn draw_plot(
     }
 }
 
-/// The axis with its labels, and the rule across the plot.
+/// Draws the axis, its labels and the reference line.
 fn draw_value_axis(
     canvas: &mut PictureCanvas<'_>,
     bottom: usize,
@@ -263,7 +263,7 @@ fn draw_bar(
                 Tint::Wait,
             );
         } else if filled > 0 {
-            // Without colours, a gap continues the target's line through the area.
+            // Without colours, show the target line as a gap in the filled area.
             let gap = !has_colours && excess_from == Some(row + 1);
             canvas.draw_text(
                 x,

@@ -24,14 +24,14 @@ use super::view_frame::PictureBounds;
 
 pub(super) const MIN_ROWS: usize = 9;
 
-/// The heights of the parts, from top to bottom.
+/// In top-to-bottom order.
 #[derive(Clone, Copy, Debug)]
 struct SectionHeights {
     programs: usize,
-    /// Between the programs and the API server.
+    /// The gap above the API server.
     upper_gap: usize,
     server: usize,
-    /// Between the API server and the machines.
+    /// The gap below the API server.
     lower_gap: usize,
     machines: usize,
     track: usize,
@@ -108,7 +108,7 @@ fn draw_api_server(canvas: &mut PictureCanvas<'_>, rect: CellRect, cluster: &Clu
     );
 }
 
-/// The controller manager, etcd and the scheduler, each with its wire to the API server.
+/// Draws the controller manager, etcd and the scheduler, each connected to the API server.
 fn draw_control_plane(
     canvas: &mut PictureCanvas<'_>,
     (top, rows): (usize, SectionHeights),

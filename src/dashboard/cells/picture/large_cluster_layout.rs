@@ -1,5 +1,5 @@
-//! The layout for more than sixty machines: a zone is an area, and a machine is half a cell, or a
-//! dot when space is short.
+//! The layout for more than 60 machines. Machines are grouped by zone and shrink to half cells or dots as
+//! needed.
 
 use crate::dashboard::cells::styled_line::width;
 use crate::dashboard::color_palette::Tint;

@@ -57,7 +57,7 @@ fn render_word(word: &str) -> Option<[String; 3]> {
 
 /// Draws a machine's status as one large word, with an icon for each pod.
 pub(super) fn draw_large_status(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeView) {
-    let has = |state: PodDisplayState| node.pods.iter().any(|pod| pod.look == state);
+    let has_pod_in = |state: PodDisplayState| node.pods.iter().any(|pod| pod.look == state);
     let (key, tint) = match (node.fault, node.belief) {
         (Some(MachineFault::Dead), _) if node.was_shut_down => (LargeStatusLabel::Off, Tint::Lost),
         (Some(MachineFault::Dead), _) => (LargeStatusLabel::Dead, Tint::Lost),
@@ -72,10 +72,10 @@ pub(super) fn draw_large_status(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
         (None, ReportedStatus::Ready) if node.pressure.is_some() => {
             (LargeStatusLabel::Pressed, Tint::Wait)
         }
-        (None, ReportedStatus::Ready) if has(PodDisplayState::Broken) => {
+        (None, ReportedStatus::Ready) if has_pod_in(PodDisplayState::Broken) => {
             (LargeStatusLabel::Fails, Tint::Wait)
         }
-        (None, ReportedStatus::Ready) if has(PodDisplayState::Full) => {
+        (None, ReportedStatus::Ready) if has_pod_in(PodDisplayState::Full) => {
             (LargeStatusLabel::Busy, Tint::Wait)
         }
         (None, ReportedStatus::Ready) => (LargeStatusLabel::Ready, Tint::Text),

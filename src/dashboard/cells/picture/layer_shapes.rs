@@ -1,4 +1,4 @@
-//! Draws the parts that layers are made of: cards, tiles, and the wires between them.
+//! Draws the shapes used by layers: cards, tiles and connecting wires.
 
 use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
@@ -201,7 +201,7 @@ pub(super) fn draw_wire(
     canvas.draw_text(from, y, &format!("{}{head}", line.repeat(length)), tint);
 }
 
-/// The vertical wire in column `x` that joins the rows coming from the left and going to the right.
+/// Draws a vertical wire in column `x` that joins the incoming and outgoing rows.
 pub(super) fn draw_vertical_wire(
     canvas: &mut PictureCanvas<'_>,
     x: usize,

@@ -1,5 +1,5 @@
-//! The layout for seven to sixty machines: each is a card and a pod is a square. Without space for
-//! cards, a machine is a square and only unhealthy ones are named.
+//! The layout for 7 to 60 machines. Draws machines as cards and pods as squares. If cards don't fit, draws
+//! machines as squares and labels only the unhealthy ones.
 
 use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;
@@ -24,12 +24,12 @@ const MIN_LEFT_MARGIN: usize = 6;
 
 #[derive(Clone, Copy, Debug)]
 struct CardLayout {
-    /// Where the first card of a row begins.
+    /// The column of the first card in each row.
     left: usize,
     per_row: usize,
     width: usize,
     height: usize,
-    /// Rows between zones, besides the one between cards.
+    /// The number of extra rows between zones.
     gap: usize,
 }
 
@@ -40,7 +40,7 @@ pub(super) fn draw_medium_cluster(
 ) {
     let top = frame.top;
     if let Some(person) = &cluster.person {
-        administrator_knowledge::draw_knowledge_band(canvas, top, person, false);
+        administrator_knowledge::draw_last_known_band(canvas, top, person, false);
         administrator_knowledge::draw_container_summary(canvas, top + 1, person);
     } else {
         draw_status_band(canvas, top, cluster, true);
@@ -63,7 +63,7 @@ pub(super) fn draw_medium_cluster(
     draw_clients(canvas, frame.bottom, cluster);
 }
 
-/// The left edge that leaves room for the names of all zones, up to a quarter of the screen.
+/// Wide enough for all zone names, up to a quarter of the screen.
 fn left_margin(width: usize, zones: &[ZoneView]) -> usize {
     let longest = zones.iter().map(|zone| self::width(&zone.name)).max().unwrap_or(0);
     (longest + 4).clamp(MIN_LEFT_MARGIN, (width / 4).max(MIN_LEFT_MARGIN))

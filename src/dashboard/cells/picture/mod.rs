@@ -1,21 +1,21 @@
 //! Renders the picture into terminal cells, with one module per layer.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `canvas` | characters with a meaning and a background; cut connections |
+//! | `canvas` | drawing primitives |
 //! | `view_frame` | the frame of all views: headline, timeline and tabs |
 //! | `time_axis` | the time axis with answered and lost requests |
 //! | `small_cluster_layout` `medium_cluster_layout` `large_cluster_layout` `small_screen_fallback` | layouts by the number of machines and the size of the screen |
 //! | `reported_node_status` | the node status that Kubernetes reports |
-//! | `administrator_knowledge` | the administrator's knowledge, without Kubernetes |
-//! | `api_server_connections` | heartbeats, cut connections, unschedulable pods |
+//! | `administrator_knowledge` | the last known machine state, in scenarios without Kubernetes |
+//! | `api_server_connections` | heartbeats, network partitions and unschedulable pods |
 //! | `large_font` | a large font for lecture halls |
 //! | `machine_with_pods` `node_cpu_requests` | machines with their pods, by name or by resource requests |
-//! | `chart` `chart_plot` | plots over one time axis, with an autoscaler's formula; one plot |
-//! | `moving_requests` `request_routes` | requests; each client's route through its Services |
-//! | `component_layout` `chain_layout` `layer_shapes` | the layers: components; Services, configuration and volumes; their parts |
-//! | `raft_election` | an election |
-//! | `branch_timelines` `branch_result_numbers` | the outcomes of two branches; the same in numbers |
+//! | `chart` `chart_plot` | chart layout and individual plots |
+//! | `moving_requests` `request_routes` | request animation and client routes |
+//! | `component_layout` `chain_layout` `layer_shapes` | the component, Service, configuration and volume layers, and their shapes |
+//! | `raft_election` | Raft elections |
+//! | `branch_timelines` `branch_result_numbers` | branch comparison timelines and result table |
 
 mod administrator_knowledge;
 mod api_server_connections;
@@ -54,7 +54,6 @@ const MIN_LAYER_WIDTH: usize = 60;
 /// A smaller screen gets the text fallback.
 const MIN_PICTURE_SIZE: (usize, usize) = (72, 21);
 
-/// Draws a picture into its canvas.
 pub(super) fn draw(canvas: &mut PictureCanvas<'_>, screen: &Screen, picture: &Picture) {
     match picture {
         Picture::Cluster(cluster) => {

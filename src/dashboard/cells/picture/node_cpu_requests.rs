@@ -1,5 +1,5 @@
-//! Draws a machine's capacity as the scheduler sees it: a row is a share of its CPU and a pod is as
-//! wide as its request, so the free space is narrower than a pending pod.
+//! Draws a machine's CPU allocation. A pod's width is proportional to its request, which shows why a pending
+//! pod does not fit.
 
 use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;

@@ -96,7 +96,7 @@ fn draw_member(
     if !is_stable || canvas.needs_frames() {
         canvas.draw_border((x, y), (box_width, height), tint, down);
     }
-    // Narrow members have narrow margins.
+    // Scale the margin with the box width.
     let edge = (box_width.saturating_sub(7) / 3).clamp(1, 3);
     let (left, available_width) = (x + edge, box_width - 2 * edge);
     let start = (left - 1).max(x + 1);

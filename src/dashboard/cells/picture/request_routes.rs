@@ -1,4 +1,4 @@
-//! Draws each client's requests as a row: the Services that they pass, and where they fail.
+//! Draws one row per client, showing the Services on its route and where requests fail.
 
 use crate::dashboard::cells::styled_line::{truncate, width};
 use crate::dashboard::color_palette::Tint;

@@ -1,4 +1,4 @@
-//! The layout for one to six machines, which names every pod.
+//! The layout for one to six machines, with every pod labelled.
 
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
@@ -116,13 +116,13 @@ pub(super) fn draw_small_cluster(
         if let Some(y) = rows.etcd {
             administrator_knowledge::draw_administrator(canvas, y, person);
         }
-        administrator_knowledge::draw_knowledge_band(
+        administrator_knowledge::draw_last_known_band(
             canvas,
             rows.band,
             person,
             rows.etcd.is_some(),
         );
-        administrator_knowledge::draw_all_knowledge(
+        administrator_knowledge::draw_last_known_states(
             canvas,
             rows.band + 1,
             (cluster, person),

@@ -40,7 +40,7 @@ pub(super) fn draw_compact_cluster(
         match &cluster.person {
             Some(person) => {
                 let knowledge = person.knows.get(number).cloned().unwrap_or_default();
-                administrator_knowledge::draw_node_knowledge(
+                administrator_knowledge::draw_last_known_state(
                     canvas,
                     (x, y),
                     node_width,

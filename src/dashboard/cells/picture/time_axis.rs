@@ -1,5 +1,4 @@
-//! Draws the time axis below every view: answered requests above it, lost ones below it, and the
-//! unplayed future to the right.
+//! Draws the time axis of every view, with successful requests above it and lost requests below it.
 
 use crate::dashboard::cells::timeline_strip::{self, AxisRange, column_at};
 use crate::dashboard::color_palette::Tint;

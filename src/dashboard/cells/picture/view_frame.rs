@@ -37,7 +37,7 @@ impl Footer {
     }
 }
 
-/// The rows that are left for the picture itself.
+/// The rows available to the picture inside the frame.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PictureBounds {
     pub(super) top: usize,

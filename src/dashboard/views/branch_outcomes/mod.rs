@@ -1,11 +1,10 @@
-//! Compares the outcomes of two branches: which pods were missing for how long, what was lost, and
-//! why.
+//! Compares the pod availability and lost requests of two branches, and explains the difference.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `workload_availability` | when each workload was short of pods |
+//! | `workload_availability` | each workload's availability gaps |
 //! | `initial_difference` | the initial difference between the branches |
-//! | `summary_sentence` | the difference in a sentence |
+//! | `summary_sentence` | a one-sentence summary of the difference |
 
 mod initial_difference;
 mod summary_sentence;
@@ -38,13 +37,14 @@ pub fn branch_comparison_page(
 ) -> Page {
     let timelines = [branches[0].0, branches[1].0];
     let end = timelines[0].end().max(timelines[1].end());
-    let known =
+    let frontiers =
         timelines.map(|timeline| if timeline.is_explored() { end } else { timeline.frontier().at });
-    let known = known[0].min(known[1]);
-    let mut comparison = BranchComparison { now, end, known, ..BranchComparison::default() };
+    let frontier = frontiers[0].min(frontiers[1]);
+    let mut comparison =
+        BranchComparison { now, end, known: frontier, ..BranchComparison::default() };
     let observations = timelines.map(|timeline| timeline.known().seen());
     let [Some(old), Some(new)] = observations else { return Page::default() };
-    let rows = availability_rows([old, new], known, lang);
+    let rows = availability_rows([old, new], frontier, lang);
     let differences =
         initial_difference::branch_differences(timelines[0].known(), timelines[1].known(), lang);
     let marks = timelines.map(|timeline| named_marks(timeline, lang));
@@ -78,10 +78,10 @@ pub fn branch_comparison_page(
     };
     comparison.head =
         Headline { says: verdict.summary, more: sentences.join(" "), step: String::new() };
-    comparison.gain = verdict.gain;
+    comparison.gain = verdict.time_difference;
     comparison.why.extend(summary_sentence::explain_losses([old, new], &comparison, lang));
-    if known < end {
-        let at = crate::narration::number_format::timestamp(lang, known);
+    if frontier < end {
+        let at = crate::narration::number_format::timestamp(lang, frontier);
         comparison.why.push(W::SoFar.fill(lang, &[("at", at)]));
     }
     let title = Text::plain(comparison.head.says.as_str());

@@ -15,7 +15,7 @@ const TIME_TOLERANCE: Span = Span::secs(1);
 /// A one-sentence summary, and the difference in recovery time.
 pub(super) struct OutcomeSummary {
     pub(super) summary: String,
-    pub(super) gain: Option<TimeDifference>,
+    pub(super) time_difference: Option<TimeDifference>,
 }
 
 pub(super) fn no_difference_text(lang: Lang) -> String {
@@ -48,15 +48,17 @@ pub(super) fn summarize_outcome(comparison: &BranchComparison, lang: Lang) -> Ou
         pairs.filter_map(|(old, new)| compare_workload(old, new, comparison.known, lang)).next();
     let losses = compare_losses(comparison, lang);
     match (workload, losses) {
-        (Some((summary, gain)), losses) => {
+        (Some((summary, time_difference)), losses) => {
             let summary = losses.map_or(summary.clone(), |lost| format!("{summary} {lost}"));
-            OutcomeSummary { summary, gain }
+            OutcomeSummary { summary, time_difference }
         }
-        (None, Some(lost)) if old.lost != new.lost => OutcomeSummary { summary: lost, gain: None },
+        (None, Some(lost)) if old.lost != new.lost => {
+            OutcomeSummary { summary: lost, time_difference: None }
+        }
         (None, lost) => {
             let same = W::Same.text(lang);
             let summary = lost.map_or(same.to_owned(), |lost| format!("{same} {lost}"));
-            OutcomeSummary { summary, gain: None }
+            OutcomeSummary { summary, time_difference: None }
         }
     }
 }

@@ -6,7 +6,7 @@ use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::texts::dashboard::views::map_layers::LayerHeadline as W;
 use crate::texts::{Key as _, Lang};
 
-use super::layers::{Concerns, HeadlineText};
+use super::layers::{HeadlineText, LayerProblems};
 
 /// The headline when no machine or pod is failing.
 ///
@@ -14,7 +14,7 @@ use super::layers::{Concerns, HeadlineText};
 pub(super) fn headline_without_pod_failures(
     cluster: &ClusterPicture,
     fallback: HeadlineText,
-    concerns: &Concerns,
+    concerns: &LayerProblems,
     lang: Lang,
 ) -> HeadlineText {
     if fallback.0 != PictureHeadline::Calm.text(lang) {
@@ -51,7 +51,7 @@ fn describe_failing_orders(cluster: &ClusterPicture, lang: Lang) -> Option<Strin
 pub(super) fn append_consequences(
     cluster: &ClusterPicture,
     (summary, detail): (&str, &mut String),
-    concerns: &Concerns,
+    concerns: &LayerProblems,
     lang: Lang,
 ) {
     let is_broken =

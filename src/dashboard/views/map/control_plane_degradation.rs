@@ -1,5 +1,4 @@
-//! Collects what degrades the control plane without stopping it: servers that are down, slow disks
-//! and rejected requests.
+//! Detects control plane degradation: unavailable servers, slow disks and rejected requests.
 
 use crate::api::Kind;
 use crate::cluster::ActorRole;
@@ -41,7 +40,7 @@ fn degradation(
     Degradation { target, word: label.fill(cx.lang, args), said: sentences }
 }
 
-/// An API server refuses the certificate of the scheduler or the controller manager.
+/// Detects a rejected scheduler or controller manager certificate.
 pub(super) fn unauthorized_component(cx: &ViewContext<'_>) -> Option<Degradation> {
     let mut calls = cx.seen.tape.calls().rev().map(|call| &call.note);
     let newest = calls.find(|note| note.user.starts_with("system:kube-"))?;
@@ -54,7 +53,7 @@ pub(super) fn unauthorized_component(cx: &ViewContext<'_>) -> Option<Degradation
     ))
 }
 
-/// A system component was denied access since the last RBAC change.
+/// Detects a system component that was denied access since the last RBAC change.
 fn forbidden_component(cx: &ViewContext<'_>) -> Option<Degradation> {
     if !cx.run.sim().world().misses_roles() {
         return None;
@@ -97,7 +96,7 @@ fn api_servers_down(cx: &ViewContext<'_>) -> Option<Degradation> {
     Some(degradation(cx, Target::Process(*down.first()?), messages, &args))
 }
 
-/// An API server has more calls than seats.
+/// Detects an API server that is over its concurrency limit.
 fn throttled_api_server(cx: &ViewContext<'_>) -> Option<Degradation> {
     let calls = cx.seen.tape.calls().rev();
     let mut recent = calls.take_while(|call| cx.run.now().since(call.at) <= THROTTLE_WINDOW);

@@ -85,7 +85,7 @@ fn next_eviction(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindo
     pods.filter_map(wait).min()
 }
 
-/// The first forced detach from a node that does not answer.
+/// The next forced volume detach from an unresponsive node.
 fn next_forced_detach(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindow> {
     let (model, name) = (&cx.seen.model, &node.metadata.name);
     if node.status.conditions.is_true(&well_known_constants::READY)
@@ -139,7 +139,7 @@ fn pod_countdowns(cx: &ViewContext<'_>, node: &NodeView) -> Vec<Countdown> {
     waiting.collect()
 }
 
-/// The kubelet names the delay in its message: `back-off 1m20s restarting failed container…`.
+/// Parses the delay from the kubelet's message: `back-off 1m20s restarting failed container…`.
 fn parse_back_off(status: &ContainerStatus) -> Option<TimeoutWindow> {
     let message = status.state.waiting.as_ref()?.message.strip_prefix("back-off ")?;
     let delay = message.split_once("s ")?.0;

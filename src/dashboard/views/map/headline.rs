@@ -13,13 +13,13 @@ use crate::texts::dashboard::views::map_layers::LayerHeadline;
 use crate::texts::{Key as _, Lang};
 
 use super::consequences;
-use super::layers::{Concerns, HeadlineText};
+use super::layers::{HeadlineText, LayerProblems};
 
 /// Builds the sentences shown above the map.
 pub(super) fn build_headline(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
-    concerns: Concerns,
+    concerns: LayerProblems,
 ) -> Headline {
     let lang = cx.lang;
     let first = |describers: &[fn(&ClusterPicture, Lang) -> Option<HeadlineText>]| {
@@ -136,12 +136,12 @@ fn describe_write_outage(cluster: &ClusterPicture, lang: Lang) -> Option<Headlin
 }
 
 /// The maximum number of node names in a headline.
-const NAMES_MAX: usize = 4;
+const MAX_NAMES: usize = 4;
 
 fn format_node_names(nodes: &[&NodeView]) -> String {
     let mut names: Vec<&str> = nodes.iter().map(|node| node.name.as_str()).collect();
-    if names.len() > NAMES_MAX {
-        names.truncate(NAMES_MAX);
+    if names.len() > MAX_NAMES {
+        names.truncate(MAX_NAMES);
         names.push("…");
     }
     names.join(", ")
@@ -156,7 +156,7 @@ fn format_secs(span: Option<Span>) -> String {
 }
 
 /// Describes what happens to the pods of a node that is known to be unreachable.
-fn describe_pod_outlook(cluster: &ClusterPicture, node: &NodeView, lang: Lang) -> String {
+fn describe_pod_impact(cluster: &ClusterPicture, node: &NodeView, lang: Lang) -> String {
     let is_schedulable = |other: &NodeView| {
         other.name != node.name
             && other.fault.is_none_or(|fault| fault == MachineFault::ProxyDead)
@@ -219,7 +219,7 @@ fn describe_down_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineT
         if cluster.is_crowded() {
             W::HeardMore.text(lang).to_owned()
         } else {
-            describe_pod_outlook(cluster, node, lang)
+            describe_pod_impact(cluster, node, lang)
         }
     } else if node.answers.lost > 0 {
         W::UnheardLost.fill(lang, &name)

@@ -3,20 +3,20 @@
 //! The top half shows the state reported to Kubernetes and the bottom half the actual state. Both are read
 //! from the run.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `node_states` | the reported and the actual state of every machine |
 //! | `pod_states` | running and pending pods |
 //! | `workload_state` | Deployment rollouts and the autoscaler |
 //! | `missing_pods` | pods whose creation is rejected, and blocked drains |
-//! | `etcd_member_state` | the members, and whether writes are possible |
+//! | `etcd_member_state` | etcd member states and write outages |
 //! | `control_plane_degradation` | degradation of the control plane |
-//! | `layers` | the subject of the map, and the layer that shows it |
-//! | `countdowns` `request_routes` | waits whose end is known; the route of each client |
-//! | `headline` `consequences` | the headline; what it adds about orders, data and waits |
+//! | `layers` | layer selection and construction |
+//! | `countdowns` `request_routes` | timeout countdowns and client routes |
+//! | `headline` `consequences` | the headline and its notes on failing orders, lost data and timeouts |
 //! | `last_step_sentence` `message_sentences` | a sentence that describes the last step |
 //! | `without_kubernetes` | machines without Kubernetes, and their administrator |
-//! | `tables_without_kubernetes` | the same as a table; the state of one machine and its causes |
+//! | `tables_without_kubernetes` | tables and detail pages for those machines |
 //! | `recent_events` | the latest events |
 
 mod consequences;

@@ -268,8 +268,8 @@ fn worst_fault(cx: &ViewContext<'_>, name: &str, shared: &NodeScanContext) -> Op
         let has_role = |slot: &&Slot| directory.role(**slot).is_some_and(predicate);
         host.slots.iter().find(has_role).copied()
     };
-    let machine = find(|seat| matches!(seat, ActorRole::Runtime(_)))?;
-    let kubelet = find(|seat| matches!(seat, ActorRole::Kubelet(_)))?;
+    let machine = find(|role| matches!(role, ActorRole::Runtime(_)))?;
+    let kubelet = find(|role| matches!(role, ActorRole::Kubelet(_)))?;
     match sim.state(machine) {
         ActorState::Crashed => return Some(MachineFault::Dead),
         ActorState::Paused => return Some(MachineFault::Frozen),
@@ -288,7 +288,7 @@ fn worst_fault(cx: &ViewContext<'_>, name: &str, shared: &NodeScanContext) -> Op
             // In a large cluster, inspect only nodes that have had a fault.
             let never_faulted = shared.is_large && cx.seen.facts.fault_on(name).is_none();
             let is_up = never_faulted || sim.world().runtime(name).is_none_or(Runtime::daemon_up);
-            let proxy = find(|seat| matches!(seat, ActorRole::Proxy(_)));
+            let proxy = find(|role| matches!(role, ActorRole::Proxy(_)));
             let has_stopped = proxy.is_some_and(|slot| sim.state(slot) != ActorState::Running);
             if is_up {
                 has_stopped.then_some(MachineFault::ProxyDead)

@@ -1,4 +1,4 @@
-//! The latest events, one plain line each: actor, action and target.
+//! Formats each recent event as one line: actor, action and target.
 
 use crate::api::{Kind, ObjectKey, Pod, Resource as _, Str};
 use crate::dashboard::page_model::Target;

@@ -1,4 +1,4 @@
-//! Tables of machines without Kubernetes: what runs on each, and the addresses that it knows.
+//! Tables of each machine's containers and addresses, for scenarios without Kubernetes.
 
 use crate::api::{Kind, ObjectKey};
 use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};

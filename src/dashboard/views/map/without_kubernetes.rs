@@ -1,4 +1,4 @@
-//! The picture of machines without Kubernetes: the administrator's knowledge and the actual state.
+//! Builds the map for scenarios without Kubernetes, showing the last known and actual state of each machine.
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::dashboard::page_model::Target;
@@ -41,7 +41,7 @@ pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ManualDeployment) -> Cl
     let stale: Vec<usize> =
         cluster.nodes().map(|node| count_stale_addresses(cx, &node.name)).collect();
     let knowledge =
-        cluster.nodes().zip(&stale).map(|(node, stale)| admin_knowledge(cx, node, &watch, *stale));
+        cluster.nodes().zip(&stale).map(|(node, stale)| last_known_state(cx, node, &watch, *stale));
     let person = AdministratorView {
         sleeps: watch.asleep_until.is_some(),
         does: describe_admin_activity(cx, plan, &watch),
@@ -154,7 +154,7 @@ fn count_stale_addresses(cx: &ViewContext<'_>, machine: &str) -> usize {
 }
 
 /// Compares the administrator's last observation of a machine with its actual state.
-fn admin_knowledge(
+fn last_known_state(
     cx: &ViewContext<'_>,
     node: &NodeView,
     watch: &AdminActivity,

@@ -38,7 +38,6 @@ pub(super) fn apply_configuration(object: &Object, desired: &Value) -> Result<Ob
     parse_mutated(object, json)
 }
 
-/// Why a JSON patch was not applied.
 #[derive(Debug)]
 pub(super) struct JsonPatchFailure {
     /// Whether a `test` operation failed, in which case a policy leaves the object unchanged.

@@ -1,7 +1,7 @@
 //! `DefaultTolerationSeconds`: lets every pod tolerate a not-ready or unreachable node for five
 //! minutes.
 //!
-//! That is why pods of a dead node are replaced 300 s after its taint, not at once.
+//! As a result, the pods of a dead node are replaced only 300 s after the node is tainted.
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/defaulttolerationseconds/admission.go.
 
 use std::sync::Arc;

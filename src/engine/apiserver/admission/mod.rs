@@ -60,10 +60,9 @@ pub(super) enum Operation {
 #[derive(Clone, Copy)]
 pub(super) struct Attributes<'a> {
     pub(super) operation: Operation,
-    /// `status`, `scale`, `eviction` …; empty for the object itself.
+    /// The subresource, such as `status` or `scale`. Empty for the main resource.
     pub(super) subresource: &'static str,
     pub(super) kind: Kind,
-    /// Namespace and name of the object.
     pub(super) key: &'a ObjectKey,
     /// The requesting user, or `None` for the server itself.
     pub(super) user: Option<&'a UserIdentity>,
@@ -105,7 +104,7 @@ pub(super) struct AdmissionSideEffects {
     /// not exist.
     read: Vec<(Kind, ObjectKey, Option<Object>)>,
     /// The prerequisite writes that have completed.
-    written: Vec<(Kind, ObjectKey)>,
+    writes: Vec<(Kind, ObjectKey)>,
     webhook_calls: Vec<WebhookCall>,
     /// The total time spent waiting for webhooks.
     pub(super) webhook_wait: Span,
@@ -173,7 +172,7 @@ trait Plugin: Sync {
 
 type NamedPlugin = (&'static str, &'static dyn Plugin);
 
-/// The plugins by upstream's names, in upstream's order.
+/// Names and order match upstream.
 const PLUGINS: &[NamedPlugin] = &[
     ("NamespaceLifecycle", &namespace_lifecycle::NamespaceLifecycle),
     ("LimitRanger", &limit_ranger::LimitRanger),
@@ -396,8 +395,8 @@ impl Attributes<'_> {
 
     /// Whether a prerequisite write has completed.
     pub(super) fn is_written(&self, kind: Kind, name: &Str) -> bool {
-        let mut written = self.context.side_effects.written.iter();
-        written.any(|(written_kind, key)| *written_kind == kind && key.name == *name)
+        let mut writes = self.context.side_effects.writes.iter();
+        writes.any(|(written_kind, key)| *written_kind == kind && key.name == *name)
     }
 }
 
@@ -419,7 +418,7 @@ impl AdmissionSideEffects {
     }
 
     pub(super) fn record_write(&mut self, kind: Kind, key: ObjectKey) {
-        self.written.push((kind, key));
+        self.writes.push((kind, key));
     }
 }
 

@@ -15,7 +15,7 @@ use super::{AdmissionStop, Attributes, Operation, Plugin};
 
 const MIRROR_ANNOTATION: &str = "kubernetes.io/config.mirror";
 
-/// The labels of Kubernetes' own domains that a kubelet may set.
+/// The labels in Kubernetes-reserved domains that a kubelet may set.
 /// Source: kubernetes/kubelet:pkg/apis/well_known_labels.go.
 const KUBELET_LABELS: [&str; 11] = [
     "kubernetes.io/hostname",
@@ -113,7 +113,7 @@ fn check_pod_write(node: &str, call: &Attributes<'_>, pod: &Pod) -> Option<Strin
         }
     };
     (pod.spec.node_name != node).then(|| {
-        // Upstream quotes the name everywhere but here.
+        // Upstream omits the quotes for evictions.
         let quote = if call.subresource == "eviction" { "" } else { "\"" };
         format!("node {quote}{node}{quote} can only {action} with spec.nodeName set to itself")
     })

@@ -1,5 +1,4 @@
-//! `PodResizeValidator`: rejects a resize beyond the size of the pod's node, which could never
-//! succeed.
+//! `PodResizeValidator`: rejects a resize that exceeds the node's allocatable resources.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/podresize/admission.go.
 

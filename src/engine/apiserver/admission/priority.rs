@@ -11,7 +11,7 @@ use super::{AdmissionStop, Attributes, Plugin};
 
 const DEFAULT_POLICY: &str = "PreemptLowerPriority";
 
-/// The untyped fields of nearly every pod's spec after this plugin. Such pods share them.
+/// The untyped spec fields that most pods have after this plugin, allocated once and shared.
 static DEFAULT_POLICY_FIELDS: LazyLock<RawFields> = LazyLock::new(|| {
     let mut rest = RawFields::default();
     rest.set("preemptionPolicy", Some(DEFAULT_POLICY.into()));

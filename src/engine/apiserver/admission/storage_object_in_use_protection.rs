@@ -17,7 +17,6 @@ impl Plugin for StorageObjectInUseProtection {
         matches!(kind, Kind::PersistentVolumeClaim | Kind::PersistentVolume)
     }
 
-    /// Adds a finalizer to a new claim and to a new volume.
     fn admit(
         &self,
         call: &Attributes<'_>,

@@ -27,7 +27,7 @@ pub(in super::super) struct AuthContext<'a> {
     pub(in super::super) now: SimTime,
 }
 
-/// The authenticators, in the server's order.
+/// Listed in the order they are tried.
 const AUTHENTICATORS: [fn(&AuthContext<'_>, &Credential) -> AuthenticatorResult; 4] =
     [authenticate_x509, authenticate_static_token, authenticate_service_account, authenticate_oidc];
 
@@ -111,7 +111,7 @@ pub(super) fn expired_cert_message(now: SimTime, end: SimTime) -> String {
     format!("x509: certificate has expired or is not yet valid: current time {now} is after {end}")
 }
 
-/// A client certificate: the common name is the user, each organisation a group.
+/// Verifies a client certificate. The common name is the user and the organizations are the groups.
 ///
 /// Simplified: upstream also logs the certificate's serial number.
 /// Source: kubernetes/apiserver:pkg/authentication/request/x509/x509.go.
@@ -250,8 +250,8 @@ mod tests {
         let anonymous = Ok("system:anonymous: system:unauthenticated".to_owned());
         assert_eq!(identify(&access, Credential::Nothing), anonymous);
         assert_eq!(identify(&access, Credential::Password("ayse".into())), anonymous);
-        let wrong = identify(&access, Credential::Token("guess".into()));
-        assert_eq!(wrong, Err("invalid bearer token".to_owned()));
+        let rejected = identify(&access, Credential::Token("guess".into()));
+        assert_eq!(rejected, Err("invalid bearer token".to_owned()));
         access.anonymous = false;
         assert!(identify(&access, Credential::Nothing).is_err());
     }

@@ -15,7 +15,7 @@ use super::{AuthzAttributes, AuthzContext, Decision};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AbacPolicyFile(Vec<AbacPolicy>);
 
-/// A line of the file.
+/// One line of the policy file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[serde(rename = "Line")]

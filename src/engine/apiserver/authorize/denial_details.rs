@@ -1,4 +1,4 @@
-//! Explains a denial: the authorizers and rules that were checked, and a role that would suffice.
+//! Explains a denial: the authorizers and rules that were checked, and a role that would allow the request.
 
 use crate::api::Str;
 use crate::wire::observer_notes::Denial;

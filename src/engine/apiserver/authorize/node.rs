@@ -1,5 +1,4 @@
-//! The Node authorizer: allows a kubelet its own operations, and reads of only the objects that the
-//! pods on its node need.
+//! The Node authorizer: limits a kubelet to its own node and the objects that its pods use.
 //!
 //! A stolen node certificate therefore exposes only that node's Secrets. The `NodeRestriction` admission
 //! plugin checks the contents of writes. This authorizer never denies, so a role can grant a node more.

@@ -20,7 +20,7 @@ pub(in super::super) struct RequestDigest<'a> {
     pub(in super::super) verb: &'static str,
     pub(in super::super) kind: Kind,
     pub(in super::super) subresource: &'static str,
-    /// Empty for the whole cluster.
+    /// Empty for cluster-wide requests.
     pub(in super::super) namespace: &'a str,
 }
 
@@ -141,7 +141,6 @@ impl FlowSchema {
         })
     }
 
-    /// The hash of the flow that a call belongs to.
     pub(super) fn flow_hash(&self, request: &RequestDigest<'_>) -> u64 {
         let mut hash = Digest::default();
         hash.fold_str(&self.name);

@@ -6,7 +6,7 @@
 //! Each flow is hashed to a few queues (shuffle sharding), so two flows rarely share all of them. Without
 //! contention, this costs only a short table lookup.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `default_objects` | the default priority levels and FlowSchemas |
 //! | `flow_schemas` | classification into priority level and flow |

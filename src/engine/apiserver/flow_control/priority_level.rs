@@ -49,7 +49,7 @@ struct FairQueue {
     seats: u32,
     /// The total seats dispatched from this queue. The queue with the fewest is served next.
     ///
-    /// Simplified: upstream counts seats times seconds.
+    /// Simplified: upstream counts seat-seconds.
     dispatched: u64,
 }
 

@@ -69,7 +69,7 @@ pub(super) fn assign_nominal_seats(levels: &mut [PriorityLevel], seats: usize) {
         let nominal = (seats as u64 * u64::from(level.spec.shares)).div_ceil(shares.max(1));
         let nominal = u32::try_from(nominal).unwrap_or(u32::MAX);
         level.nominal = nominal;
-        // Rounded to the nearest.
+        // Round to the nearest seat.
         level.lendable = (nominal * level.spec.lendable_percent + 50) / 100;
         let borrows = level.spec.borrowing_percent.map(|percent| {
             let limit = (u64::from(nominal) * u64::from(percent) + 50) / 100;

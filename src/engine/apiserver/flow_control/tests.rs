@@ -1,4 +1,4 @@
-//! Tests of seating, queuing and rejecting requests.
+//! Tests for dispatching, queuing and rejecting requests.
 
 use super::super::authenticate::authenticate;
 use super::*;

@@ -1,13 +1,13 @@
-//! The effect of each verb on an object: pure functions from the stored object to the one to store.
+//! The storage logic of each API verb, as pure functions from the current object to the new one.
 //!
 //! The server reads the current object from the watch cache or etcd, calls one of these functions, and writes
 //! the result conditional on the revision it read. On a conflict it retries. That loop is upstream's
 //! `GuaranteedUpdate`.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `create` | UID, name and timestamp of a new object |
-//! | `update` | updates, also of subresources; generation; deletion after the last finalizer |
+//! | `update` | object and subresource updates, generation and finalizer handling |
 //! | `patch` | typed changes and JSON merge patches |
 //! | `resize` | in-place pod resize |
 //! | `delete` | grace periods, finalizers, propagation, preconditions |
@@ -47,7 +47,7 @@ impl RegistryEnv<'_> {
     }
 }
 
-/// Timestamps in metadata have no fractions of a second.
+/// Metadata timestamps have one-second resolution.
 fn truncate_to_seconds(at: SimTime) -> Time {
     Time(SimTime::from_secs(at.as_secs()))
 }

@@ -1,7 +1,7 @@
 //! Patches: partial updates of an object, regardless of its resource version.
 //!
-//! Simplified: the components' strategic merge patches and server-side applies are typed changes
-//! here (see `wire::api::Patch`); people's patches are JSON merge patches.
+//! Simplified: components send typed changes (see `wire::api::Patch`) instead of strategic merge patches and
+//! server-side applies. Users send JSON merge patches.
 
 use std::sync::Arc;
 
@@ -189,7 +189,7 @@ fn merge_patch(current: &Object, patch: &Value) -> Result<WriteOutcome, Status> 
     update(current, &next, ObjectPart::Main)
 }
 
-/// Objects are merged key by key, a null removes, anything else replaces.
+/// Merges objects by key. `null` removes a key, and any other value replaces it.
 fn merge(target: &mut Value, patch: &Value) {
     let Value::Object(changes) = patch else {
         target.clone_from(patch);
@@ -227,7 +227,7 @@ mod tests {
 
     #[test]
     fn merge_patch_follows_rfc_7386() {
-        // The table of RFC 7386, appendix A, as far as the root is an object.
+        // The cases from RFC 7386, appendix A, whose root is an object.
         let check = |mut target: Value, patch: Value, expected: Value| {
             merge(&mut target, &patch);
             assert_eq!(target, expected);

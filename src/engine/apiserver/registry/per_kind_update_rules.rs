@@ -4,12 +4,12 @@
 
 use crate::api::{Kind, Object};
 
-/// Whether changes of the spec are counted in `metadata.generation`.
+/// Whether spec changes increment `metadata.generation`.
 pub(super) const fn tracks_generation(kind: Kind) -> bool {
     kind.facts().counts_generations
 }
 
-/// Whether an update raises `metadata.generation`. A Deployment's annotations count too, since its
+/// Whether an update increments `metadata.generation`. A Deployment's annotations also count, because its
 /// controller copies them to the ReplicaSets.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/apps/deployment/strategy.go `PrepareForUpdate`.

@@ -66,10 +66,9 @@ fn check_preconditions(current: &Object, desired: &Object) -> Result<(), Status>
     Ok(())
 }
 
-/// An update by a client outside the simulation, whose write also sets `managedFields` and status
-/// fields that are not simulated.
+/// Applies an external client's update, which also sets `managedFields` and unsimulated status fields.
 ///
-/// Errors: as [`update`].
+/// Errors: see [`update`].
 pub(crate) fn update_external(
     current: &Object,
     desired: &Object,
@@ -161,7 +160,7 @@ fn keep_system_fields(meta: &mut ObjectMeta, stored: &ObjectMeta) {
     meta.deletion_grace_period_seconds = stored.deletion_grace_period_seconds;
 }
 
-/// Whether a deletion has nothing left to wait for.
+/// Whether a terminating object can now be removed.
 ///
 /// Source: kubernetes/apiserver:pkg/registry/generic/registry/store.go,
 /// `ShouldDeleteDuringUpdate`; kubernetes/kubernetes:pkg/registry/core/namespace/storage.
@@ -173,7 +172,7 @@ pub(crate) fn should_delete(object: &Object) -> bool {
         && namespace_finalizers(object).is_empty()
 }
 
-/// The finalizers in a namespace's spec; other kinds have none there.
+/// Returns a Namespace's `spec.finalizers`. Empty for other kinds.
 pub(super) fn namespace_finalizers(object: &Object) -> &[Str] {
     if object.kind() != Kind::Namespace {
         return &[];

@@ -53,7 +53,7 @@ pub(super) struct KindCache {
     pub(super) sync: CacheSyncState,
     /// The ID of the etcd watch that feeds the cache.
     pub(super) etcd_watch: i64,
-    /// Whether etcd has confirmed that watch.
+    /// Whether etcd has confirmed the watch.
     pub(super) is_confirmed: bool,
     /// The cache reflects all changes up to this revision.
     pub(super) revision: u64,
@@ -144,7 +144,7 @@ impl KindCache {
         pair: &KeyValue,
     ) {
         let revision = resource_version(pair.mod_revision);
-        // Kubernetes changes one object at a time; `etcdctl del --prefix` changes many.
+        // Several changes can share a revision, for example after `etcdctl del --prefix`.
         let same_revision = revision == self.revision;
         self.revision = revision;
         let change = if pair.is_tombstone() {
@@ -359,7 +359,6 @@ impl KindCache {
     }
 }
 
-/// The node of a pod that has one.
 fn node_name(object: &Object) -> Option<&Str> {
     let Object::Pod(pod) = object else { return None };
     (!pod.spec.node_name.is_empty()).then_some(&pod.spec.node_name)

@@ -1,5 +1,4 @@
-//! The watchers of one kind, indexed so that a change costs in proportion to the watchers it
-//! concerns.
+//! The watchers of one kind, indexed so that dispatching a change visits only the relevant ones.
 //!
 //! With 5,000 kubelets each watching their node's pods, a change must reach one watcher without checking the
 //! rest. So each watcher is in exactly one index: by node, by name, by namespace, or (nearly) unfiltered.
@@ -50,7 +49,6 @@ pub(crate) struct CacheWatcher {
     sequence: u32,
 }
 
-/// All watchers of one kind.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Watchers {
     slots: Vec<Option<CacheWatcher>>,
@@ -61,7 +59,7 @@ pub(crate) struct Watchers {
     by_namespace: FixedMap<Str, OrderedSet<u32>>,
     by_name: FixedMap<Str, OrderedSet<u32>>,
     by_node: FixedMap<Str, OrderedSet<u32>>,
-    /// Kept to save an allocation for each change.
+    /// A reusable buffer that avoids an allocation per change.
     scratch: Vec<u32>,
 }
 

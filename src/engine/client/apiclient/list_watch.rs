@@ -40,7 +40,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
                 let start = WatchStart { watch, user, login, kind, scope, from, pace };
                 self.connection.send(cx, ApiServerIn::Watch(Box::new(start)));
                 let at = self.connection.next_check_at(&self.config);
-                self.arm_health(cx, at);
+                self.arm_health_timer(cx, at);
             }
         }
     }

@@ -12,14 +12,14 @@ use super::ApiClient;
 
 /// The maximum number of retries per call.
 /// Source: kubernetes/client-go:rest/request.go (`maxRetries: 10`).
-const RETRIES_MAX: u8 = 10;
+const MAX_RETRIES: u8 = 10;
 
 impl<T: Clone + std::fmt::Debug> ApiClient<T> {
-    /// Retries a rejected call after the server's `Retry-After` delay, up to `RETRIES_MAX` times.
+    /// Retries a rejected call after the server's `Retry-After` delay, up to `MAX_RETRIES` times.
     pub(super) fn schedule_retry(&mut self, cx: &mut Cx<'_>, id: CallId, retry: Retry) {
         let Some(pending) = self.pending.get_mut(id) else { return };
         pending.retries += 1;
-        if pending.retries <= RETRIES_MAX {
+        if pending.retries <= MAX_RETRIES {
             self.postponed.push((cx.now() + retry.after, retry.request));
             return self.arm_retry_timer(cx);
         }

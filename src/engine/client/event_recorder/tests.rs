@@ -1,8 +1,8 @@
-//! Tests of the Events that a recording component leaves at the API server.
+//! Tests of the Events that the recorder writes to the API server.
 
 use super::*;
 use crate::api::Object;
-use crate::client::testing::{BALANCER, ClientHarness, TestComponent, cut_off};
+use crate::client::testing::{BALANCER, ClientHarness, TestComponent, partition_component};
 use crate::client::{ClientConfig, Incoming};
 use crate::kernel::{Sim, Slot, StartReason};
 use crate::wire::Msg;
@@ -65,13 +65,13 @@ fn record(
     details: EventDetails,
 ) {
     sim.world_mut().components[0].next = (involved.into(), details);
-    let slot = sim.world().component(0);
+    let slot = sim.world().component_slot(0);
     sim.inject(slot, BalancerIn::Connect);
     sim.run_for(Span::millis(1));
 }
 
 fn stored_events(sim: &Sim<ClientHarness<EventEmitter>>) -> Vec<Arc<Event>> {
-    sim.world().store.all(Kind::Event).filter_map(Object::as_kind).cloned().collect()
+    sim.world().store.list(Kind::Event).filter_map(Object::as_kind).cloned().collect()
 }
 
 #[test]
@@ -115,7 +115,7 @@ fn expired_event_is_recreated_with_its_count() {
 #[test]
 fn events_are_queued_during_a_partition_and_overflow_is_dropped() {
     let mut sim = setup();
-    cut_off(&mut sim, 0);
+    partition_component(&mut sim, 0);
     for n in 0..1100 {
         record(&mut sim, format!("web-{n}"), EventDetails::normal("Made", "so"));
     }

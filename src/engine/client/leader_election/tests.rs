@@ -1,7 +1,7 @@
 //! Tests of three candidates for one Lease, with crashes and partitions.
 
 use super::*;
-use crate::client::testing::{BALANCER, ClientHarness, TestComponent, cut_off};
+use crate::client::testing::{BALANCER, ClientHarness, TestComponent, partition_component};
 use crate::client::{ClientConfig, Incoming};
 use crate::kernel::{Sim, Slot, StartReason};
 use crate::wire::Msg;
@@ -99,7 +99,7 @@ fn new_leader_is_elected_after_a_crashed_leaders_lease_expires() {
     let mut sim = setup();
     sim.run_for(Span::secs(60));
     let old = leaders(&sim)[0];
-    let slot = sim.world().component(old);
+    let slot = sim.world().component_slot(old);
     sim.crash(slot);
     sim.run_for(Span::secs(12));
     assert!(leaders(&sim).is_empty(), "the Lease still runs");
@@ -113,7 +113,7 @@ fn partitioned_leader_steps_down_before_another_takes_over() {
     let mut sim = setup();
     sim.run_for(Span::secs(60));
     let old = leaders(&sim)[0];
-    cut_off(&mut sim, old);
+    partition_component(&mut sim, old);
     let cut = sim.now();
     sim.run_for(Span::secs(60));
     let ended = sim.world().components[old].terms[0].1.unwrap();
@@ -131,7 +131,7 @@ fn leader_survives_a_short_partition() {
     let mut sim = setup();
     sim.run_for(Span::secs(60));
     let old = leaders(&sim);
-    cut_off(&mut sim, old[0]);
+    partition_component(&mut sim, old[0]);
     sim.run_for(Span::secs(4));
     sim.links_mut().heal_all();
     sim.run_for(Span::secs(60));

@@ -15,12 +15,12 @@ pub struct FakeServer {
     connections: OrderedMap<Slot, FakeConnection>,
     revision: u64,
     /// Whether to ignore requests, as when etcd has no leader.
-    pub mute: bool,
+    pub unresponsive: bool,
 }
 
 #[derive(Clone, Debug, Default)]
 struct FakeConnection {
-    tally: ConnectionCounters,
+    counts: ConnectionCounters,
     watches: OrderedMap<WatchId, FakeWatch>,
 }
 
@@ -32,12 +32,12 @@ struct FakeWatch {
 }
 
 impl FakeServer {
-    /// A server that has just started and read the store.
-    pub(super) fn caught_up(store: &FakeStore) -> Self {
+    /// Creates a server at the store's current revision.
+    pub(super) fn from_store(store: &FakeStore) -> Self {
         FakeServer { revision: store.revision(), ..FakeServer::default() }
     }
 
-    /// Handles a message; true when something was written.
+    /// Handles a message and returns whether it wrote to the store.
     pub(super) fn handle(
         &mut self,
         cx: &mut Cx<'_>,
@@ -78,18 +78,18 @@ impl FakeServer {
             let me = cx.me();
             return cx.stream(from, ApiReply::Refused(me));
         };
-        connection.tally.received += u32::from(!matches!(msg, ApiServerIn::Ping));
+        connection.counts.received += u32::from(!matches!(msg, ApiServerIn::Ping));
         match msg {
-            ApiServerIn::Request(_) if self.mute => {}
+            ApiServerIn::Request(_) if self.unresponsive => {}
             ApiServerIn::Request(request) => {
                 let response =
                     ApiResponse { id: request.id, result: store.call(request.call), retry: None };
-                connection.tally.sent += 1;
+                connection.counts.sent += 1;
                 cx.stream(from, ApiReply::Response(Box::new(response)));
             }
             ApiServerIn::Watch(start) => connection.watch(cx, (from, *start), store),
             ApiServerIn::StopWatch(watch) => drop(connection.watches.remove(&watch)),
-            ApiServerIn::Ping => cx.stream(from, ApiReply::Pong(connection.tally)),
+            ApiServerIn::Ping => cx.stream(from, ApiReply::Pong(connection.counts)),
             ApiServerIn::Open
             | ApiServerIn::Close
             | ApiServerIn::Refused(_)
@@ -119,18 +119,18 @@ impl FakeConnection {
     fn watch(&mut self, cx: &mut Cx<'_>, (from, start): (Slot, WatchStart), store: &FakeStore) {
         let Some(changes) = store.changes_since(start.from) else {
             let event = WatchEvent { watch: start.watch, place: 0, change: WatchChange::Expired };
-            self.tally.sent += 1;
+            self.counts.sent += 1;
             return cx.stream(from, ApiReply::Watch(event));
         };
         let watch = FakeWatch { kind: start.kind, scope: start.scope, sequence: 0 };
         let mut replay = FakeConnection {
-            tally: ConnectionCounters::default(),
+            counts: ConnectionCounters::default(),
             watches: [(start.watch, watch)].into(),
         };
         for (_, change) in changes {
             replay.send_change(cx, (from, change));
         }
-        self.tally.sent += replay.tally.sent;
+        self.counts.sent += replay.counts.sent;
         self.watches.extend(replay.watches);
     }
 
@@ -141,7 +141,7 @@ impl FakeConnection {
                 let event =
                     WatchEvent { watch: *watch, place: state.sequence, change: change.clone() };
                 state.sequence += 1;
-                self.tally.sent += 1;
+                self.counts.sent += 1;
                 cx.stream(to, ApiReply::Watch(event));
             }
         }

@@ -25,8 +25,7 @@ impl FakeStore {
         self.objects.get(&(kind, key.clone()))
     }
 
-    /// All objects of a kind.
-    pub fn all(&self, kind: Kind) -> impl Iterator<Item = &Object> {
+    pub fn list(&self, kind: Kind) -> impl Iterator<Item = &Object> {
         self.objects.iter().filter(move |((other, _), _)| *other == kind).map(|(_, object)| object)
     }
 
@@ -76,7 +75,7 @@ impl FakeStore {
             }
             ApiCall::List { kind, scope } => {
                 let items: Arc<[Object]> =
-                    self.all(kind).filter(|object| in_scope(object, &scope)).cloned().collect();
+                    self.list(kind).filter(|object| in_scope(object, &scope)).cloned().collect();
                 Ok(ApiOk::List { items, version: self.revision })
             }
             ApiCall::Create { object } => {

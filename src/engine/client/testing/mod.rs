@@ -1,8 +1,8 @@
 //! A test harness: a load balancer, fake API servers over one shared store, and components.
 //!
 //! The servers implement the protocol (connections, watch sequence numbers, message counts, 410) but have no
-//! admission, etcd or processing time. Other modules can test a single component with `Stage::run(servers,
-//! components, reply)`.
+//! admission, etcd or processing time. Other modules can test a single component with
+//! `ClientHarness::run(servers, components, reply)`.
 
 use crate::kernel::{
     Event, LinkSpec, Links, NoteRecord, Observer, OrderedMap, Sim, SiteId, Slot, Span, StartReason,
@@ -73,13 +73,11 @@ impl<C: TestComponent> ClientHarness<C> {
         sim
     }
 
-    /// The slot of a server.
-    pub fn server(index: usize) -> Slot {
+    pub fn server_slot(index: usize) -> Slot {
         Slot(u32::try_from(1 + index).unwrap())
     }
 
-    /// The slot of a component.
-    pub fn component(&self, index: usize) -> Slot {
+    pub fn component_slot(&self, index: usize) -> Slot {
         Slot(u32::try_from(1 + self.servers.len() + index).unwrap())
     }
 
@@ -94,7 +92,7 @@ impl<C: TestComponent> ClientHarness<C> {
         let next = self.next;
         let found = (0..count).map(|n| (next + n) % count).find(|n| self.healthy[*n]);
         self.next = found.map_or(next, |found| found + 1);
-        cx.stream(from, ApiReply::Connected(found.map(ClientHarness::<C>::server)));
+        cx.stream(from, ApiReply::Connected(found.map(ClientHarness::<C>::server_slot)));
     }
 }
 
@@ -122,7 +120,7 @@ impl<C: TestComponent> World for ClientHarness<C> {
         if slot.index() >= first {
             self.components[slot.index() - first].start(cx, start);
         } else if slot.index() > 0 {
-            self.servers[slot.index() - 1] = FakeServer::caught_up(&self.store);
+            self.servers[slot.index() - 1] = FakeServer::from_store(&self.store);
         }
     }
 
@@ -156,13 +154,13 @@ pub fn write<C: TestComponent>(
     change(&mut sim.world_mut().store);
     for index in 0..sim.world().servers.len() {
         let tick = ApiServerIn::Timer(ApiServerTimer::Housekeeping);
-        sim.inject(ClientHarness::<C>::server(index), tick);
+        sim.inject(ClientHarness::<C>::server_slot(index), tick);
     }
 }
 
-/// Cuts a component off from balancer and servers, both ways.
-pub fn cut_off<C: TestComponent>(sim: &mut Sim<ClientHarness<C>>, component: usize) {
-    let slot = sim.world().component(component);
+/// Partitions a component from the load balancer and the servers, in both directions.
+pub fn partition_component<C: TestComponent>(sim: &mut Sim<ClientHarness<C>>, component: usize) {
+    let slot = sim.world().component_slot(component);
     let servers = sim.world().servers.len();
     let links = sim.links_mut();
     let remote: Vec<SiteId> =
@@ -171,7 +169,7 @@ pub fn cut_off<C: TestComponent>(sim: &mut Sim<ClientHarness<C>>, component: usi
     links.cut(&[local], &remote, true);
 }
 
-/// How often each label was delivered; for tests that count messages.
+/// Counts delivered messages by label.
 #[derive(Clone, Debug, Default)]
 pub struct MessageCounts(pub OrderedMap<&'static str, usize>);
 

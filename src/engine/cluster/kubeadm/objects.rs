@@ -16,7 +16,7 @@ use super::super::kubernetes_versions::KubernetesVersion;
 
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `CoreDNSVersion`.
 const COREDNS_IMAGE: &str = "registry.k8s.io/coredns/coredns:v1.14.7";
-/// Source: the same, `DefaultEtcdVersion`.
+/// Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `DefaultEtcdVersion`.
 const ETCD_IMAGE: &str = "registry.k8s.io/etcd:3.7.1-0";
 /// Source: kubernetes-sigs/kind:pkg/build/nodeimage/const_cni.go.
 const KINDNET_IMAGE: &str = "docker.io/kindest/kindnetd:v20250512-df8de77b";
@@ -51,7 +51,7 @@ pub(super) fn kube_proxy(version: KubernetesVersion) -> Arc<DaemonSet> {
     node_daemon_set("kube-proxy", json!({"k8s-app": "kube-proxy"}), &container)
 }
 
-/// The DaemonSet of the network agent, which gives each node's pods their network.
+/// The DaemonSet of the network agent, which provides pod networking on each node.
 ///
 /// Source: kubernetes-sigs/kind:pkg/build/nodeimage/const_cni.go. Flannel has the same requests.
 pub(super) fn kindnet() -> Arc<DaemonSet> {
@@ -151,7 +151,7 @@ pub(super) fn coredns() -> Arc<Deployment> {
 
 /// The ConfigMap with CoreDNS's configuration.
 ///
-/// Source: the same.
+/// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
 pub(super) fn corefile() -> Arc<ConfigMap> {
     let plugins =
         ["errors", "health", "ready", "kubernetes cluster.local", "forward . /etc/resolv.conf"];
@@ -162,7 +162,7 @@ pub(super) fn corefile() -> Arc<ConfigMap> {
 
 /// The `kube-dns` Service, which pods use as their name server.
 ///
-/// Source: the same.
+/// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
 pub(super) fn kube_dns(address: &Str) -> Arc<Service> {
     let port = |name: &str, port: i32, protocol: &str| json!({"name": name, "port": port, "protocol": protocol, "targetPort": port});
     let labels = json!({

@@ -17,8 +17,8 @@ struct DeniedUsers(OrderedSet<Str>);
 impl Observer<Cluster> for DeniedUsers {
     fn before(&mut self, _event: &Event<Msg>) {}
     fn after(&mut self, _world: &Cluster, notes: &mut Vec<NoteRecord<Note>>) {
-        for noted in notes.drain(..) {
-            if let Note::Denied(denial) = &noted.note {
+        for entry in notes.drain(..) {
+            if let Note::Denied(denial) = &entry.note {
                 self.0.insert(denial.user.clone());
             }
         }

@@ -191,7 +191,7 @@ fn controller_revisions(objects: &[Object]) -> Vec<ControllerRevision> {
     for object in objects.iter().filter(|object| !existing.contains(&object.meta().uid)) {
         let meta = object.meta();
         let owned = pods.get(&meta.uid).map(Vec::as_slice).unwrap_or_default();
-        // A set whose status was stripped counts as rolled out.
+        // Treat a workload with no status as fully rolled out.
         let total = i32::try_from(owned.len()).unwrap_or(i32::MAX);
         if let Some(set) = StatefulSet::of(object) {
             let reported = Some(set.status.update_revision.clone()).filter(|name| !name.is_empty());

@@ -1,4 +1,4 @@
-//! The CPU load that the autoscalers of a snapshot had measured, as a total for each workload.
+//! Derives each workload's total CPU load from the autoscaler metrics in a snapshot.
 
 use serde::Deserialize as _;
 use serde_json::Value;

@@ -4,7 +4,7 @@
 //!
 //! Soft state: none.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `schedule_times` | due and missed schedule times |
 //! | `sync` | the state machine of one sync |
@@ -30,7 +30,6 @@ use super::pod_control::owner_of;
 
 pub use sync::{CronJobSync, compare_by_start_time};
 
-/// The CronJob controller.
 #[derive(Clone, Debug)]
 pub struct CronJobController;
 

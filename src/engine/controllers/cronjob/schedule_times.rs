@@ -25,10 +25,9 @@ pub struct DueSchedules {
     pub missed: MissedSchedules,
 }
 
-/// How many starts were missed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum MissedSchedules {
-    /// None, or only the one that is due.
+    /// No schedule was missed, other than the one that is due now.
     #[default]
     None,
     /// Up to a hundred.
@@ -70,7 +69,6 @@ pub fn due_schedules(
     Ok(DueSchedules { earliest, recent, missed })
 }
 
-/// The next start after now.
 pub fn next_schedule_time(
     schedule: &Schedule,
     since: UnixSeconds,

@@ -84,7 +84,7 @@ fn concurrency_policy_allows_forbids_or_replaces_jobs() {
 fn schedule_respects_the_time_zone() {
     let mut harness =
         harness("0 3 * * *", |cron| cron.spec.time_zone = Some("Europe/Istanbul".into()));
-    // Istanbul is three hours ahead: its 03:00 is midnight in UTC, which has just passed.
+    // Istanbul is UTC+3, so 03:00 there is midnight UTC, which has just passed.
     harness.advance(Span::hours(23));
     assert_eq!(jobs(&harness).len(), 0);
     harness.advance(Span::hours(1));

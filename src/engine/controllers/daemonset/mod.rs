@@ -7,11 +7,11 @@
 //! Soft state: expectations, the backoff of failed pods, and cached status counts. A restarted controller
 //! starts from a fresh list.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `node_eligibility` | eligible nodes; the pod for one node |
+//! | `node_eligibility` | node eligibility, and building the pod for a node |
 //! | `plan_pod_changes` | pods to create and delete; rolling updates |
-//! | `per_node_status` `status_cache` | each node's status counts; their cache between syncs |
+//! | `per_node_status` `status_cache` | per-node status counts, cached between syncs |
 //! | `sync` | the state machine of one sync |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/daemon.
@@ -48,7 +48,6 @@ pub use crate::aliases::controllers_daemonset::*;
 /// (`startDaemonSetController`).
 const FAILED_POD_BACKOFF: (Span, Span) = (Span::secs(1), Span::mins(15));
 
-/// The DaemonSet controller.
 #[derive(Clone, Debug)]
 pub struct DaemonSetController {
     state: DaemonSetSoftState,

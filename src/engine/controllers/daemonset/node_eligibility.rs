@@ -26,7 +26,7 @@ use super::super::controller_revisions::LABEL_REVISION;
 #[doc(hidden)]
 pub use crate::aliases::controllers_daemonset_node_eligibility::*;
 
-/// Taint: the node's network is not set up. Source: kubernetes/api:core/v1/well_known_taints.go.
+/// The taint on a node whose network is not configured. Source: kubernetes/api:core/v1/well_known_taints.go.
 const TAINT_NETWORK_UNAVAILABLE: Str = arcstr::literal!("node.kubernetes.io/network-unavailable");
 /// The label that holds the template generation at pod creation.
 /// Source: kubernetes/api:extensions/v1beta1/types.go `DaemonSetTemplateGenerationKey`.

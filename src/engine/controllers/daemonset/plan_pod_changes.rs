@@ -210,7 +210,7 @@ impl<'a> DaemonSetSnapshot<'a> {
         nodes
     }
 
-    /// The next step of a rolling update.
+    /// Plans the next step of a rolling update.
     pub fn update(&self) -> DaemonPodChanges {
         if self.pods.iter().all(|(_, pod)| self.is_new(pod)) {
             return DaemonPodChanges::default();

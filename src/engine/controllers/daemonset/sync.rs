@@ -106,7 +106,7 @@ impl DaemonSetSync {
         let all_match =
             state.status_caches.get(&meta.uid).is_some_and(|cache| cache.all_pods_match(set));
         let owned = view.caches.controlled_by::<Pod>(meta.uid).take_while(|_| !all_match);
-        let orphans = view.caches.adoptable::<Pod>(&meta.namespace, &set.spec.selector);
+        let orphans = view.caches.adoptable_orphans::<Pod>(&meta.namespace, &set.spec.selector);
         let claims = claim_objects(meta, &set.spec.selector, owned, orphans);
         let claimed = AdoptionState::begin(claims, (Kind::DaemonSet, meta));
         sync.on_pods_claimed(view, state, claimed)

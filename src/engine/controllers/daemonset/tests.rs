@@ -33,7 +33,7 @@ fn harness(nodes: &[&str], set: DaemonSet) -> Harness {
     harness
 }
 
-/// `node:image` of each pod, by node; `!` marks one that is being deleted.
+/// Formats the pods as `node:image`, sorted by node. `!` marks a terminating pod.
 fn pod_summary(harness: &Harness) -> String {
     let describe = |pod: &Arc<Pod>| {
         let mark = if pod.metadata.is_terminating() { "!" } else { "" };

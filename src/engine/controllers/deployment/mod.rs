@@ -1,11 +1,11 @@
-//! Deployment controller: rolls ReplicaSets forward and back, within the bounds of the strategy.
+//! Deployment controller: performs rollouts and rollbacks by scaling ReplicaSets according to the strategy.
 //!
 //! The controller never modifies pods. It creates one ReplicaSet per template and, one step per sync, scales
 //! the new one up and the old ones down. Each ReplicaSet status update triggers the next sync.
 //!
 //! Soft state: none.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `sync` | the state machine of one sync, with sequential writes |
 //! | `new_replica_set` | finding or creating the new ReplicaSet |
@@ -14,7 +14,7 @@
 //! | `proportional_scaling` | proportional scaling during a rollout |
 //! | `status` | counts, conditions, the progress deadline |
 //! | `revision_history` | revision numbers and cleanup of old ReplicaSets |
-//! | `replica_counts` | bounds, sums, orderings |
+//! | `replica_counts` | rollout bounds, replica totals and ReplicaSet ordering |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/deployment_controller.go.
 
@@ -45,7 +45,6 @@ use super::informers::InformerEvent;
 
 pub use sync::DeploymentSync;
 
-/// The Deployment controller.
 #[derive(Clone, Debug)]
 pub struct DeploymentController;
 
@@ -127,7 +126,9 @@ fn on_replica_set_changed(
     if old.is_some_and(same) {
         return;
     }
-    view.caches.selecting::<Deployment>(&rs.metadata).for_each(|owner| queue.add(owner.key()));
+    view.caches
+        .objects_selecting::<Deployment>(&rs.metadata)
+        .for_each(|owner| queue.add(owner.key()));
 }
 
 /// The `Recreate` strategy waits until the last old pod is deleted.
@@ -148,7 +149,6 @@ fn on_pod_deleted(view: &ControllerView<'_>, pod: &Pod, queue: &mut QueueHandle<
     }
 }
 
-/// The key of the Deployment that manages `rs`, if it is known.
 fn owning_deployment(view: &ControllerView<'_>, rs: &ReplicaSet) -> Option<ObjectKey> {
     let owner = rs.metadata.controller().filter(|owner| owner.kind == Kind::Deployment)?;
     let key = ObjectKey::new(rs.metadata.namespace.clone(), owner.name.clone());

@@ -1,7 +1,7 @@
 //! Rollout helpers: rolling update bounds, sums and orderings of ReplicaSets, and their
 //! annotations.
 //!
-//! Everything here takes plain values, so that the conformance cases run through it unchanged.
+//! These functions take plain values, so that the conformance cases can call them directly.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/util/deployment_util.go and
 //! pkg/controller/controller_utils.go.
@@ -66,7 +66,7 @@ pub fn max_unavailable(deployment: &Deployment) -> i32 {
     fenceposts(deployment).1.min(deployment.spec.replicas)
 }
 
-/// How many pods must be available during a rollout.
+/// The minimum number of available pods during a rollout.
 pub fn min_available(deployment: &Deployment) -> i32 {
     if !is_rolling_update(deployment) {
         return 0;

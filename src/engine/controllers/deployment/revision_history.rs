@@ -20,7 +20,7 @@ use super::replica_counts::{
 #[doc(hidden)]
 pub use crate::aliases::controllers_deployment_revision_history::*;
 
-/// Annotation: the revisions a ReplicaSet had before it was rolled back to.
+/// The annotation that lists a ReplicaSet's previous revision numbers after rollbacks.
 pub const ANNOTATION_REVISION_HISTORY: Str =
     arcstr::literal!("deployment.kubernetes.io/revision-history");
 /// The maximum length of the revision history annotation. The oldest entries are dropped first.
@@ -35,7 +35,7 @@ const NOT_COPIED: [Str; 5] = [
     ANNOTATION_MAX_REPLICAS,
 ];
 
-/// The revision in the annotations; 0 when there is none.
+/// Parses the revision annotation, defaulting to 0.
 pub fn revision(annotations: &Labels) -> i64 {
     annotations.get(&ANNOTATION_REVISION).and_then(|text| text.parse().ok()).unwrap_or(0)
 }

@@ -57,7 +57,7 @@ pub fn reconcile_old(
     if max_scaled_down <= 0 {
         return Vec::new();
     }
-    let Cleanup { mut steps, stale_status } = cleanup(old, max_scaled_down);
+    let CleanupPlan { mut steps, stale_status } = plan_cleanup(old, max_scaled_down);
     if stale_status {
         return steps;
     }
@@ -72,18 +72,18 @@ pub fn reconcile_old(
 
 /// Removes up to `max_cleanup` unavailable pods from the old ReplicaSets, oldest first.
 pub fn cleanup_unhealthy(old: &[Arc<ReplicaSet>], max_cleanup: i32) -> Vec<ScaleOperation> {
-    cleanup(old, max_cleanup).steps
+    plan_cleanup(old, max_cleanup).steps
 }
 
 /// The operations of [`cleanup_unhealthy`], and whether further scale-down is safe.
-struct Cleanup {
+struct CleanupPlan {
     steps: Vec<ScaleOperation>,
     /// A ReplicaSet reports more available pods than `spec.replicas`. Trusting that stale status would remove
     /// too many pods. Upstream calls this an "invalid request to scale down" and waits for the next status.
     stale_status: bool,
 }
 
-fn cleanup(old: &[Arc<ReplicaSet>], max_cleanup: i32) -> Cleanup {
+fn plan_cleanup(old: &[Arc<ReplicaSet>], max_cleanup: i32) -> CleanupPlan {
     let mut sorted: Vec<&Arc<ReplicaSet>> = old.iter().collect();
     sorted.sort_by(|a, b| compare_by_creation(a, b));
     let mut remaining = max_cleanup;
@@ -94,13 +94,13 @@ fn cleanup(old: &[Arc<ReplicaSet>], max_cleanup: i32) -> Cleanup {
         }
         let unhealthy = rs.spec.replicas - rs.status.available_replicas;
         if unhealthy < 0 {
-            return Cleanup { steps, stale_status: true };
+            return CleanupPlan { steps, stale_status: true };
         }
         let count = remaining.min(unhealthy);
         remaining -= count;
         steps.extend(ScaleOperation::of(rs, rs.spec.replicas - count));
     }
-    Cleanup { steps, stale_status: false }
+    CleanupPlan { steps, stale_status: false }
 }
 
 /// Scales down the old ReplicaSets, oldest first, by the number of available pods above the minimum.

@@ -19,7 +19,7 @@ use super::replica_counts::{
 #[doc(hidden)]
 pub use crate::aliases::controllers_deployment_status::*;
 
-/// Reasons of the condition Progressing.
+/// Reasons for Deployment conditions.
 pub mod reason {
     use crate::api::Str;
 
@@ -40,7 +40,6 @@ pub mod reason {
     pub const MINIMUM_UNAVAILABLE: Str = arcstr::literal!("MinimumReplicasUnavailable");
 }
 
-/// A condition that was updated at `now`.
 pub fn new_condition(
     kind: Str,
     status: ConditionStatus,
@@ -225,7 +224,7 @@ fn deadline(deployment: &Deployment) -> Span {
     Span::secs(seconds)
 }
 
-/// The failure of the new ReplicaSet, or else of an old one.
+/// The ReplicaFailure condition of the new ReplicaSet, falling back to the old ones.
 fn replica_failure(
     sets: &[Arc<ReplicaSet>],
     new_rs: Option<&Arc<ReplicaSet>>,

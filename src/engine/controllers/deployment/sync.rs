@@ -61,13 +61,13 @@ pub(super) enum DeploymentStep {
     Revision { create: bool },
     /// Create the new ReplicaSet.
     Create,
-    /// Write the revision and a condition of the Deployment.
+    /// Update the Deployment's revision and condition.
     WriteRevision,
     /// Write the status, then fail the sync.
     Fail,
     /// Choose the next steps from the strategy, pause state and replica count.
     ChooseStrategy,
-    /// The next step of a rolling update.
+    /// Plan the next step of a rolling update.
     Roll,
     /// Scale the old ReplicaSets to zero and wait for their pods.
     RecreateDown,
@@ -115,7 +115,7 @@ impl DeploymentSync {
         }
         let owned = view.caches.controlled_by::<ReplicaSet>(meta.uid);
         let orphans =
-            view.caches.adoptable::<ReplicaSet>(&meta.namespace, &deployment.spec.selector);
+            view.caches.adoptable_orphans::<ReplicaSet>(&meta.namespace, &deployment.spec.selector);
         let claims = claim_objects(meta, &deployment.spec.selector, owned, orphans);
         if claims.is_settled() {
             sync.sets = claims.owned;

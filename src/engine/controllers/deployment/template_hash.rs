@@ -41,7 +41,7 @@ pub fn hash(json: &[u8], collisions: Option<i32>) -> Str {
 
 /// Whether two templates are equal except for the hash label.
 ///
-/// The label has to be ignored: the Deployment's own template has none.
+/// The label is ignored because the Deployment's template does not have it.
 pub fn equal_ignore_hash(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
     fn labels(template: &PodTemplateSpec) -> impl Iterator<Item = (&Str, &Str)> {
         let labels = template.metadata.labels.iter();

@@ -105,7 +105,7 @@ fn converged_deployment_causes_no_extra_writes() {
         deployment.metadata.labels = deployment.metadata.labels.with("team", "shop");
     });
     harness.run_until_idle();
-    // Only the observed generation is new.
+    // Only `observedGeneration` changed.
     assert_eq!(harness.take_writes(), ["update Deployment"]);
     harness.advance(Span::hours(2));
     assert_eq!(harness.take_writes(), [""; 0]);
@@ -260,7 +260,7 @@ fn an_orphaned_replica_set_is_adopted() {
     assert_eq!(owner.uid, deployment(&harness).metadata.uid);
 }
 
-/// Checks that no step of a rollout leaves the bounds. Pods never fail here.
+/// Asserts that the rollout respects `maxSurge` and `maxUnavailable`. Assumes that pods never fail.
 fn assert_within_bounds(harness: &Harness) {
     let deployment = deployment(harness);
     let sets = harness.all::<ReplicaSet>();
@@ -278,7 +278,7 @@ proptest! {
     /// Pods become ready one at a time in any order, and watches may lag. The bounds must always hold, and
     /// the rollout must complete.
     #[test]
-    fn a_rolling_update_stays_within_its_bounds_and_ends(
+    fn rolling_update_stays_within_bounds_and_completes(
         replicas in 1..12i32,
         bounds in (0..5i32, 0..5i32),
         choices in proptest::collection::vec(any::<u16>(), 1..64),

@@ -31,7 +31,6 @@ use super::informers::InformerEvent;
 /// Marks a queue key as a pod. Budget names cannot contain a slash.
 const POD_KEY_PREFIX: &str = "pod/";
 
-/// The disruption controller.
 #[derive(Clone, Debug)]
 pub struct DisruptionController;
 
@@ -62,7 +61,8 @@ impl Controller for DisruptionController {
         }
         let namespace = change.key().namespace;
         let sides = [change.old.as_ref(), change.new.as_ref()];
-        let selecting = |pod: &Object| view.caches.selecting::<PodDisruptionBudget>(pod.meta());
+        let selecting =
+            |pod: &Object| view.caches.objects_selecting::<PodDisruptionBudget>(pod.meta());
         let budgets: OrderedSet<ObjectKey> =
             sides.into_iter().flatten().flat_map(selecting).map(|budget| budget.key()).collect();
         budgets.iter().for_each(|budget| queue.add(budget.clone()));
@@ -125,13 +125,13 @@ impl Controller for DisruptionController {
     }
 }
 
-/// Warns of a pod that several budgets select: it cannot be evicted.
+/// Records a warning for a pod that matches several budgets, because it cannot be evicted.
 ///
-/// Simplified: upstream then counts only the budget that it chose; here all are counted.
+/// Simplified: upstream counts only the budget it picks; here all of them are counted.
 /// Source: as above, `getPdbForPod`.
 fn warn_of_multiple_budgets(view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
     let Some(pod) = view.caches.get::<Pod>(key) else { return ReconcilePlan::done() };
-    let mut budgets = view.caches.selecting::<PodDisruptionBudget>(&pod.metadata);
+    let mut budgets = view.caches.objects_selecting::<PodDisruptionBudget>(&pod.metadata);
     let (Some(chosen), Some(_)) = (budgets.next(), budgets.next()) else {
         return ReconcilePlan::done();
     };
@@ -144,7 +144,7 @@ fn warn_of_multiple_budgets(view: &ControllerView<'_>, key: &ObjectKey) -> Recon
     ReconcilePlan::done().saying(events.take())
 }
 
-/// A selector as Go prints it.
+/// Formats a selector as Go does.
 ///
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/generated.pb.go `LabelSelector.String`.
 fn format_selector_like_go(selector: &LabelSelector) -> String {

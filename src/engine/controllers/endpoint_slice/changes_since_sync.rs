@@ -1,4 +1,4 @@
-//! Tracks the changes behind a Service since its last sync, so that the next sync is incremental: a
+//! Tracks the changes to a Service's pods since its last sync, so that the next sync is incremental. A
 //! Service with thousands of pods is synced dozens of times a second.
 //!
 //! The result equals that of a full sync (a test checks this). It also costs the same simulated time, because
@@ -29,7 +29,7 @@ pub struct ServiceChanges {
 /// Versions of the inputs, other than pods, that endpoints depend on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct InputVersions {
-    /// The version of the Service.
+    /// The Service's resource version.
     pub service: u64,
     /// The number of node deletions and zone changes.
     pub nodes: u64,
@@ -64,7 +64,7 @@ impl ServiceChanges {
         let pod = |slice: Option<&EndpointSlice>, index: usize| {
             slice.and_then(|slice| slice.endpoints.get(index)).and_then(target_pod_name).cloned()
         };
-        // Most endpoints stay where they are.
+        // Most endpoints keep their position in the slice.
         let moved = (0..endpoints(old).max(endpoints(new)))
             .map(|index| (pod(old, index), pod(new, index)))
             .filter(|(old, new)| old != new);

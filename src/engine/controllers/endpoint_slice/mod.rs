@@ -1,9 +1,9 @@
 //! EndpointSlice controller: maintains the endpoints of every Service, in slices of at most 100.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `pods_to_endpoints` | pods to endpoints; the Services that select a pod |
-//! | `reconciler` | from endpoints to slices, with as few writes as possible |
+//! | `pods_to_endpoints` | converting pods to endpoints, and finding the Services that select a pod |
+//! | `reconciler` | packing endpoints into slices with as few writes as possible |
 //! | `topology_hints` | zone hints |
 //! | `slice_version_tracker` | writes not yet seen in the cache |
 //! | `changes_since_sync` | pods changed since the last sync |
@@ -14,8 +14,8 @@
 //! Soft state: writes not yet observed, the selector index, and the pods changed since each Service's last
 //! sync.
 //!
-//! Simplified: one address family; no annotation with the time of the
-//! change that caused a write; slices are found by their owner instead of by their labels.
+//! Simplified: only one address family is supported, the last-change-trigger-time annotation is not set, and
+//! slices are looked up by owner instead of by label.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/endpointslice/endpointslice_controller.go.
 
@@ -55,16 +55,15 @@ use slice_version_tracker::{SliceCacheState, SliceVersionTracker};
 /// Source: kubernetes/kubernetes:pkg/controller/endpointslice/endpointslice_controller.go
 /// `endpointSliceChangeMinSyncDelay`.
 const SLICE_CHANGE_DELAY: Span = Span::secs(1);
-/// Delay after the first failure of a Service.
+/// The initial retry delay after a failed sync.
 /// Source: same file, `defaultSyncBackOff`.
 const RETRY_BASE: Span = Span::secs(1);
-/// Longest delay after failures of a Service.
+/// The maximum retry delay.
 /// Source: same file, `maxSyncBackOff`.
 const RETRY_MAX: Span = Span::secs(1000);
 
 const FAILED_TO_UPDATE: Str = arcstr::literal!("FailedToUpdateEndpointSlices");
 
-/// The EndpointSlice controller.
 #[derive(Clone, Debug, Default)]
 pub struct EndpointSliceController {
     selectors: ServiceSelectors,
@@ -79,7 +78,7 @@ pub struct EndpointSliceController {
 pub struct PendingSliceWrites {
     service: ObjectReference,
     /// The number of creates and updates.
-    written: usize,
+    write_count: usize,
     deleted: Vec<Arc<EndpointSlice>>,
     /// Whether to retry even if all calls succeed.
     needs_retry: bool,
@@ -94,9 +93,9 @@ impl Controller for EndpointSliceController {
     const KINDS: &'static [Kind] = &[Kind::Service, Kind::Pod, Kind::EndpointSlice, Kind::Node];
     /// Source: kubernetes/kubernetes:pkg/controller/endpointslice/endpointslice_controller.go.
     const MAX_RETRIES: Option<u32> = Some(15);
-    /// Measured: `syncService` of Kubernetes 1.20 takes 18 to 22 µs of processor time for each of
-    /// 100 to 4,000 pods (Go 1.19, one core of a server), since it prints and hashes every endpoint
-    /// and its ports. So does the present one.
+    /// Measured: in Kubernetes 1.20, `syncService` takes 18 to 22 µs of CPU time per pod for 100 to 4,000
+    /// pods (Go 1.19, one server core), because it formats and hashes every endpoint and its ports. The
+    /// current version does too.
     /// Source: kubernetes/endpointslice:util/endpointset.go `hashEndpoint`.
     const LOOK_TIME: Span = Span::micros(20);
 
@@ -194,8 +193,8 @@ impl Controller for EndpointSliceController {
         progress: PendingSliceWrites,
         results: Vec<CallResult>,
     ) -> ReconcilePlan<PendingSliceWrites> {
-        let (written, deleted) = results.split_at(progress.written.min(results.len()));
-        for slice in written.iter().filter_map(response_object).filter_map(EndpointSlice::of) {
+        let (writes, deleted) = results.split_at(progress.write_count.min(results.len()));
+        for slice in writes.iter().filter_map(response_object).filter_map(EndpointSlice::of) {
             self.tracker.wrote(key, slice);
         }
         for (slice, result) in progress.deleted.iter().zip(deleted) {
@@ -334,13 +333,13 @@ fn write_slices(
 ) -> ReconcilePlan<PendingSliceWrites> {
     let object = |slice: EndpointSlice| Object::EndpointSlice(Arc::new(slice));
     let mut calls = Vec::new();
-    // A Service that is being deleted gets no new slices.
+    // Do not create slices for a terminating Service.
     if !service.metadata.is_terminating() {
         calls.extend(changes.create.into_iter().map(|new| ApiCall::Create { object: object(new) }));
     }
     let update = |slice| ApiCall::Update { object: object(slice), part: ObjectPart::Main };
     calls.extend(changes.update.into_iter().map(update));
-    let written = calls.len();
+    let write_count = calls.len();
     calls.extend(changes.delete.iter().map(|slice| ApiCall::Delete {
         kind: Kind::EndpointSlice,
         key: slice.key(),
@@ -349,7 +348,7 @@ fn write_slices(
     let service = ObjectReference::to(Kind::Service, &service.metadata);
     ReconcilePlan::then(
         calls,
-        PendingSliceWrites { service, written, deleted: changes.delete, needs_retry },
+        PendingSliceWrites { service, write_count, deleted: changes.delete, needs_retry },
     )
 }
 

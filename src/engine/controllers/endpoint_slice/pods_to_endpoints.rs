@@ -32,7 +32,7 @@ pub type EndpointGroup = OrderedMap<EndpointId, Endpoint>;
 pub struct DesiredEndpoints {
     /// Endpoints by their (sorted) ports.
     pub groups: OrderedMap<Vec<EndpointPort>, EndpointGroup>,
-    /// Whether a pod was left out because its node is not known.
+    /// Whether a pod was skipped because its node was not found.
     pub misses_node: bool,
 }
 
@@ -55,7 +55,7 @@ fn endpoint_fields(pod: &Pod) -> Option<EndpointFields<'_>> {
         .then(|| (&pod.status.pod_ip, &pod.spec.node_name, pod.is_ready(), terminating))
 }
 
-/// Whether the change from `old` to `new` can change an endpoint, apart from the labels.
+/// Whether a pod update can affect its endpoint, ignoring label changes.
 pub fn endpoint_changed(old: Option<&Pod>, new: Option<&Pod>) -> bool {
     old.and_then(endpoint_fields) != new.and_then(endpoint_fields)
 }

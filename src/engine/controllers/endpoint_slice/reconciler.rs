@@ -23,7 +23,7 @@ pub use crate::aliases::controllers_endpoint_slice_reconciler::*;
 /// The label that identifies a slice's managing controller.
 /// Source: kubernetes/api:discovery/v1/well_known_labels.go `LabelManagedBy`.
 pub const MANAGED_BY_LABEL: Str = arcstr::literal!("endpointslice.kubernetes.io/managed-by");
-/// This controller's name in that label.
+/// This controller's value for the managed-by label.
 pub const MANAGED_BY: Str = arcstr::literal!("endpointslice-controller.k8s.io");
 /// The label on a slice of a headless Service.
 const HEADLESS_LABEL: Str = arcstr::literal!("service.kubernetes.io/headless");
@@ -84,8 +84,8 @@ pub fn plan_slice_changes(
 /// Source: reconciler.go `placeholderSliceCompare`.
 fn keep_placeholder(changes: &mut SliceChanges, placeholder: EndpointSlice) {
     let contains = |labels: &Labels, others: &Labels| {
-        let has = |key: &Str, value: &Str| labels.get(key).map_or("", Str::as_str) == value;
-        others.iter().all(|(key, value)| has(key, value))
+        let has_label = |key: &Str, value: &Str| labels.get(key).map_or("", Str::as_str) == value;
+        others.iter().all(|(key, value)| has_label(key, value))
     };
     let is_placeholder = |slice: &EndpointSlice| {
         let (actual, desired) = (&slice.metadata.labels, &placeholder.metadata.labels);
@@ -222,7 +222,7 @@ impl SlicePacker {
         self.unassigned = desired;
     }
 
-    /// Slices that change anyway are filled, the fullest first.
+    /// Fills the slices that already need an update, fullest first.
     fn fill_changed(&mut self) {
         let mut changed: Vec<&mut EndpointSlice> =
             self.slices.iter_mut().filter_map(|(_, changed)| changed.as_mut()).collect();

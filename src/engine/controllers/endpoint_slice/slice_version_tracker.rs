@@ -28,7 +28,7 @@ pub enum SliceCacheState {
     Foreign,
 }
 
-/// The slices that were written, by Service.
+/// Tracks the slice versions that this controller wrote, by Service.
 #[derive(Clone, Debug, Default)]
 pub struct SliceVersionTracker {
     services: OrderedMap<ObjectKey, OrderedMap<Uid, ExpectedSlice>>,
@@ -58,20 +58,20 @@ impl SliceVersionTracker {
         for slice in slices {
             let version = slice.metadata.resource_version;
             match expected.get(&slice.metadata.uid) {
-                Some(ExpectedSlice::Version(written)) if version < *written => {
+                Some(ExpectedSlice::Version(min_version)) if version < *min_version => {
                     return SliceCacheState::Stale;
                 }
                 Some(ExpectedSlice::Deleted) => return SliceCacheState::Stale,
-                Some(ExpectedSlice::Version(written)) => {
+                Some(ExpectedSlice::Version(min_version)) => {
                     found += 1;
-                    foreign |= version > *written;
+                    foreign |= version > *min_version;
                 }
                 None => foreign = true,
             }
         }
-        let written =
+        let expected_count =
             expected.values().filter(|expected| **expected != ExpectedSlice::Deleted).count();
-        if found < written {
+        if found < expected_count {
             return SliceCacheState::Stale;
         }
         if foreign { SliceCacheState::Foreign } else { SliceCacheState::Own }

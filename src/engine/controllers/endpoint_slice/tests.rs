@@ -288,9 +288,9 @@ proptest! {
             prop_assert!(!after.is_empty(), "at least the placeholder stays");
             // Adding or removing the placeholder costs one extra write.
             prop_assert!(created + updated <= touched + new.div_ceil(MAX_PER_SLICE) + 1);
-            let (again, created, updated) = pack(&after, desired);
+            let (repacked, created, updated) = pack(&after, desired);
             prop_assert_eq!((created, updated), (0, 0), "a settled Service is left alone");
-            prop_assert_eq!(again.len(), after.len());
+            prop_assert_eq!(repacked.len(), after.len());
             slices = after;
         }
     }

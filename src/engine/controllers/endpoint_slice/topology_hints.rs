@@ -37,14 +37,14 @@ pub(super) fn update_hints(
     (existing, changes): (&[Arc<EndpointSlice>], &mut SliceChanges),
     has_zone_hints: &mut bool,
 ) -> Vec<PendingEvent> {
-    let about = || ObjectReference::to(Kind::Service, &service.metadata);
+    let involved = || ObjectReference::to(Kind::Service, &service.metadata);
     let with_address_type = |message: &str| format!("{message}, addressType: IPv4");
     let before = *has_zone_hints;
     if !service.shares_out_by_zone() {
         *has_zone_hints = false;
         let message = with_address_type("Topology Aware Hints has been disabled");
         return before
-            .then(|| PendingEvent::warning(about(), DISABLED, message))
+            .then(|| PendingEvent::warning(involved(), DISABLED, message))
             .into_iter()
             .collect();
     }
@@ -54,12 +54,14 @@ pub(super) fn update_hints(
         Ok(()) if before => Vec::new(),
         Ok(()) => {
             vec![PendingEvent::normal(
-                about(),
+                involved(),
                 ENABLED,
                 with_address_type("Topology Aware Hints has been enabled"),
             )]
         }
-        Err(reason) => vec![PendingEvent::warning(about(), DISABLED, with_address_type(&reason))],
+        Err(reason) => {
+            vec![PendingEvent::warning(involved(), DISABLED, with_address_type(&reason))]
+        }
     }
 }
 
@@ -145,12 +147,12 @@ pub fn add_hints(
         existing.iter().filter(|slice| !touched.contains(&slice.metadata.name)).collect();
     let outcome = try_add_hints(changes, &unchanged, cpu);
     if outcome.is_err() {
-        let written = changes.create.iter_mut().chain(&mut changes.update);
-        written.flat_map(|slice| &mut slice.endpoints).for_each(clear_hints);
-        let written = slice_names(changes.update.iter());
+        let changed_slices = changes.create.iter_mut().chain(&mut changes.update);
+        changed_slices.flat_map(|slice| &mut slice.endpoints).for_each(clear_hints);
+        let updated_names = slice_names(changes.update.iter());
         for slice in unchanged {
             let is_hinted = slice.endpoints.iter().any(|endpoint| !endpoint.hints.is_empty());
-            if is_hinted && !written.contains(&slice.metadata.name) {
+            if is_hinted && !updated_names.contains(&slice.metadata.name) {
                 let mut slice = EndpointSlice::clone(slice);
                 slice.endpoints.iter_mut().for_each(clear_hints);
                 changes.update.push(slice);

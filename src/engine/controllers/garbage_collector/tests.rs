@@ -99,7 +99,7 @@ fn dependent_survives_until_its_last_owner_is_deleted() {
     assert!(harness.all::<Pod>().is_empty());
 }
 
-/// An object of a kind that no controller acts on.
+/// Creates an object of a kind that has no controller.
 fn create_unstructured(harness: &mut Harness, version: &str, kind: &str, name: &str) -> Object {
     let json = json!({"apiVersion": version, "kind": kind,
         "metadata": {"name": name, "namespace": "default"}, "spec": {"size": 1}});
@@ -227,15 +227,15 @@ fn cluster_scoped_object_with_a_namespaced_owner_is_kept() {
 #[test]
 fn ownership_cycle_does_not_block_foreground_deletion() {
     let mut harness = Harness::with_controller::<GarbageCollector>();
-    let one = harness.create(replica_set("one", 0));
-    let two = harness.create(replica_set("two", 0));
-    let two = set_owner(&mut harness, two, &one);
-    let one = set_owner(&mut harness, one, &two);
+    let first = harness.create(replica_set("one", 0));
+    let second = harness.create(replica_set("two", 0));
+    let second = set_owner(&mut harness, second, &first);
+    let first = set_owner(&mut harness, first, &second);
     harness.run_until_idle();
-    let mut one = one;
-    one.meta_mut().deletion_timestamp = Some(Time(harness.now));
-    one.meta_mut().finalizers.push(FINALIZER_FOREGROUND);
-    harness.store.replace(one);
+    let mut first = first;
+    first.meta_mut().deletion_timestamp = Some(Time(harness.now));
+    first.meta_mut().finalizers.push(FINALIZER_FOREGROUND);
+    harness.store.replace(first);
     harness.run_until_idle();
     assert_eq!(count_objects(&harness, "ReplicaSet"), 0);
 }

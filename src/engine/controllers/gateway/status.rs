@@ -122,7 +122,7 @@ impl GatewayStatusBuilder<'_> {
         })
     }
 
-    /// The status of an HTTPRoute; null where none of its parents belongs to this controller.
+    /// The status of an HTTPRoute, or null if this controller manages none of its parents.
     pub(super) fn route_status(&self, object: &Unstructured, route: &RouteRules) -> Value {
         let raw = object.at("/spec/parentRefs").and_then(Value::as_array);
         let raw = raw.into_iter().flatten().zip(&route.parents);

@@ -24,7 +24,7 @@ pub use crate::aliases::controllers_hpa_desired_replicas::*;
 
 /// Condition: the target's scale can be read and written.
 pub const ABLE_TO_SCALE: Str = arcstr::literal!("AbleToScale");
-/// Condition: a number of replicas can be computed.
+/// Condition: the HPA can compute a replica count.
 pub const SCALING_ACTIVE: Str = arcstr::literal!("ScalingActive");
 /// Condition: the replica count was limited by a bound.
 pub const SCALING_LIMITED: Str = arcstr::literal!("ScalingLimited");
@@ -109,14 +109,14 @@ impl ScaleDecision {
 
     /// Records a `Normal` Event.
     pub fn tell(&mut self, reason: Str, message: impl Into<Str>) {
-        let about = ObjectReference::to(Kind::HorizontalPodAutoscaler, &self.scaler.metadata);
-        self.events.push(PendingEvent::normal(about, reason, message));
+        let involved = ObjectReference::to(Kind::HorizontalPodAutoscaler, &self.scaler.metadata);
+        self.events.push(PendingEvent::normal(involved, reason, message));
     }
 
     /// Records a `Warning` Event.
     pub fn warn(&mut self, reason: Str, message: impl Into<Str>) {
-        let about = ObjectReference::to(Kind::HorizontalPodAutoscaler, &self.scaler.metadata);
-        self.events.push(PendingEvent::warning(about, reason, message));
+        let involved = ObjectReference::to(Kind::HorizontalPodAutoscaler, &self.scaler.metadata);
+        self.events.push(PendingEvent::warning(involved, reason, message));
     }
 }
 

@@ -1,9 +1,9 @@
 //! HorizontalPodAutoscaler controller: scales a workload's replicas to its load.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `scale_target` | the target's replicas and pods |
-//! | `replicas_from_resource_metrics` `custom_metrics` | the proposal of one metric: CPU or memory; custom or external |
+//! | `replicas_from_resource_metrics` `custom_metrics` | replica proposals from resource, custom and external metrics |
 //! | `replica_calculator` `resource_requests` | the replica calculator; the pods' resource requests |
 //! | `stabilization` | the stabilization window |
 //! | `scaling_behavior` | scaling rate policies |
@@ -63,7 +63,6 @@ const NO_METRICS_SERVER: &str = "unable to fetch metrics from resource metrics A
 const METRICS_TIMEOUT: &str = "unable to fetch metrics from resource metrics API: the server is \
                          currently unable to handle the request (get pods.metrics.k8s.io)";
 
-/// The HorizontalPodAutoscaler controller.
 #[derive(Clone, Debug, Default)]
 pub struct HorizontalPodAutoscalerController {
     states: OrderedMap<ObjectKey, HpaState>,

@@ -5,7 +5,7 @@
 //! conservative values for them (zero usage for scale-up, full usage for scale-down). This may cancel the
 //! scaling but never reverses it.
 //!
-//! All values are in thousandths of their unit, as upstream computes them.
+//! All values are in milli-units, as in upstream.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/replica_calculator.go,
 //! metrics/utilization.go.
@@ -83,7 +83,6 @@ pub struct CalculatorContext<'a> {
     pub pods: &'a [Arc<Pod>],
     /// The target's current `spec.replicas`.
     pub current: i32,
-    /// How much usage may differ from its target.
     pub tolerances: Tolerances,
 }
 
@@ -110,7 +109,7 @@ pub(super) const NO_METRICS: Str =
 /// Source: kubernetes/kubernetes:pkg/controller/podautoscaler/metrics/client.go
 /// `GetResourceMetric`.
 const NO_SAMPLES: &str = "no metrics returned from resource metrics API";
-const DISJOINT: Str = arcstr::literal!("no metrics returned matched known pods");
+const NO_MATCHING_METRICS: Str = arcstr::literal!("no metrics returned matched known pods");
 
 /// The pods, grouped by readiness and sample availability.
 #[derive(Clone, Debug, Default)]
@@ -123,8 +122,7 @@ struct PodGroups<'a> {
 
 /// The replica count that keeps `resource` at `target` percent of the pods' requests.
 ///
-/// # Errors
-/// When there are no pods, no usable samples, or a container without a request.
+/// Errors: there are no pods or no usable samples, or a container has no request.
 pub fn resource_replicas(
     cx: &CalculatorContext<'_>,
     resource: &Str,
@@ -136,8 +134,7 @@ pub fn resource_replicas(
 
 /// The replica count for a utilization target, optionally for a single container.
 ///
-/// # Errors
-/// As above, and when a pod has no such container.
+/// Errors: the same as `resource_replicas`, or a pod lacks the container.
 pub fn utilization_replicas(
     cx: &CalculatorContext<'_>,
     (resource, container): (&Str, Option<&Str>),
@@ -158,8 +155,7 @@ pub fn utilization_replicas(
 /// The replica count that keeps a metric's per-pod average at `target`. `resource` is set for resource
 /// metrics.
 ///
-/// # Errors
-/// When there are no pods or no usable samples.
+/// Errors: there are no pods or no usable samples.
 pub fn average_value_replicas(
     cx: &CalculatorContext<'_>,
     resource: Option<&Str>,
@@ -170,16 +166,15 @@ pub fn average_value_replicas(
         require_samples(resource, &metrics)?;
     }
     let groups = retain_usable_metrics(cx, resource, &mut metrics)?;
-    let (ratio, usage) = mean(&metrics, target);
-    let recompute = |metrics: &PodMetricMap| Ok(mean(metrics, target).0);
+    let (ratio, usage) = average_usage_ratio(&metrics, target);
+    let recompute = |metrics: &PodMetricMap| Ok(average_usage_ratio(metrics, target).0);
     let replicas = conservative_replicas(cx, &groups, (ratio, metrics), (&|_| target, &recompute))?;
     Ok(ReplicaProposal { replicas, usage, raw: usage })
 }
 
 /// The replica count that keeps an Object or External metric at `target`.
 ///
-/// # Errors
-/// When there are no pods.
+/// Errors: there are no pods.
 pub fn total_value_replicas(
     cx: &CalculatorContext<'_>,
     target: i64,
@@ -280,8 +275,8 @@ fn is_starting(cx: &CalculatorContext<'_>, pod: &Pod, metric: &PodMetric) -> boo
     }
 }
 
-/// Ratio to the target, percent of the request, and the average per pod. Samples of unknown pods
-/// do not count.
+/// Returns the usage ratio, the utilization percentage and the per-pod average. Ignores samples of unknown
+/// pods.
 fn utilization(
     metrics: &PodMetricMap,
     requests: &OrderedMap<Str, i64>,
@@ -296,14 +291,14 @@ fn utilization(
         }
     }
     if requested == 0 {
-        return Err(DISJOINT);
+        return Err(NO_MATCHING_METRICS);
     }
     let percent = i32::try_from(used.saturating_mul(100) / requested).unwrap_or(i32::MAX);
     Ok((f64::from(percent) / f64::from(target), percent, used / pods))
 }
 
-/// Ratio to the target and the average of all samples.
-fn mean(metrics: &PodMetricMap, target: i64) -> (f64, i64) {
+/// Returns the usage ratio and the average of all samples.
+fn average_usage_ratio(metrics: &PodMetricMap, target: i64) -> (f64, i64) {
     let count = i64::try_from(metrics.len()).unwrap_or(i64::MAX).max(1);
     let mean = metrics.values().fold(0i64, |sum, metric| sum.saturating_add(metric.value)) / count;
     (ratio(mean, target), mean)

@@ -1,4 +1,4 @@
-//! The replica proposal from a CPU or memory metric, or the reason why there is none.
+//! Computes the replica proposal for a CPU or memory metric.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go `computeReplicasForMetric`
 //! `computeStatusForResourceMetricGeneric`, metrics/client.go `GetResourceMetric`.
@@ -13,7 +13,7 @@ use crate::api::{ObjectKey, Quantity, Str};
 use super::desired_replicas::TargetState;
 use super::replica_calculator::{self, PodMetric, PodMetricMap, ReplicaProposal};
 
-/// CPU or memory of whole pods, or of one container in each.
+/// A CPU or memory metric for whole pods or for a single container.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ResourceMetricSource<'a> {
     resource: &'a Str,
@@ -122,7 +122,7 @@ impl<'a> ResourceMetricSource<'a> {
         MetricError { reason: reason.into(), message: message.into(), full_message }
     }
 
-    /// The samples, in thousandths.
+    /// The pods' usage samples, in milli-units.
     fn pod_metrics(&self, target: &TargetState<'_>) -> Result<PodMetricMap, Str> {
         let resource = self.resource;
         let usage = target

@@ -12,8 +12,7 @@ use crate::kernel::OrderedMap;
 /// Each pod's request in milli-units: that of `container` if given, otherwise the pod-level request or the
 /// sum over containers and sidecars.
 ///
-/// # Errors
-/// When a pod lacks the container, or somebody a request.
+/// Errors: a pod lacks the container, or a request is missing.
 pub(super) fn calculate_requests(
     pods: &[Arc<Pod>],
     (resource, container): (&Str, Option<&Str>),

@@ -1,4 +1,4 @@
-//! The scale of a target: its desired replicas and its pods.
+//! Reads the scale subresource of an HPA's target: its replica count and pod selector.
 //!
 //! The kind is resolved in the API group of the target's `apiVersion`. Four built-in kinds are scalable, as
 //! are custom resources with a scale subresource.
@@ -6,7 +6,7 @@
 //! Simplified: no controllers run for custom resources, so an HPA that targets a scalable one does nothing.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go `reconcileAutoscaler`
-//! `scaleForResourceMappings`; in whose words it fails: kubernetes/apimachinery:pkg/api/meta/errors.go
+//! `scaleForResourceMappings`; error messages: kubernetes/apimachinery:pkg/api/meta/errors.go
 //! `NoKindMatchError`, kubernetes/kubernetes:pkg/registry/{apps,core}/*/storage/storage.go `ScaleREST`.
 
 use std::borrow::Cow;

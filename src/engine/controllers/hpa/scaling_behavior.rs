@@ -42,7 +42,7 @@ pub struct RatePolicy {
     pub period: Span,
 }
 
-/// The rules of one direction.
+/// The scaling rules for either scale-up or scale-down.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DirectionRules {
     pub select: SelectPolicy,
@@ -103,7 +103,7 @@ fn secs(seconds: i32) -> Span {
     Span::secs(u64::try_from(seconds).unwrap_or(0))
 }
 
-/// The rules of both directions.
+/// The scale-up and scale-down rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BehaviorRules {
     pub up: DirectionRules,

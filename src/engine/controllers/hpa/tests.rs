@@ -212,7 +212,7 @@ fn replica_bounds_apply_without_metrics() {
 }
 
 #[test]
-fn a_target_of_another_group_is_not_scaled() {
+fn target_in_another_api_group_is_not_scaled() {
     let mut harness = harness(3);
     set_pods(&mut harness, 3, 500);
     for (version, kind, message) in [
@@ -232,14 +232,14 @@ fn a_target_of_another_group_is_not_scaled() {
         let (status, reason) = condition(&harness, &ABLE_TO_SCALE);
         assert_eq!((status, reason.as_str()), (ConditionStatus::False, "FailedGetScale"));
     }
-    // Only the group counts.
+    // The API version is ignored; only the group must match.
     set_scale_target(&mut harness, "apps/v1beta1", "Deployment");
     harness.advance(Span::secs(16));
     assert_eq!(replicas(&harness), 6);
 }
 
 #[test]
-fn a_replication_controller_is_scaled_too() {
+fn replication_controller_can_be_scaled() {
     let mut harness = harness(3);
     let metadata = ObjectMeta::named("default", "web");
     let mut old = ReplicationController { metadata, ..ReplicationController::default() };

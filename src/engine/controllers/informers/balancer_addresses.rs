@@ -1,4 +1,4 @@
-//! Tracks the load balancer addresses that Services have, and the first one that is free.
+//! Tracks the load balancer addresses assigned to Services, and the first free address.
 
 use std::sync::Arc;
 

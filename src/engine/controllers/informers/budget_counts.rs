@@ -1,4 +1,4 @@
-//! Counts the pods of each PodDisruptionBudget as they change, so that a sync need not walk them.
+//! Incrementally counts the pods of each PodDisruptionBudget, so that a sync need not scan them.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use super::{Caches, InformerEvent};
 
 type ControllerRef = Option<(Uid, Kind, Str)>;
 
-/// The pods that one budget selects.
+/// Counts of the pods that a budget selects.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct BudgetCounts {
     pub(crate) pods: i32,
@@ -43,12 +43,12 @@ impl BudgetCounts {
 }
 
 impl Caches {
-    /// The counts of a budget that has a selector.
+    /// The budget's pod counts, or `None` if it has no selector.
     pub(crate) fn budget_counts(&self, budget: &ObjectKey) -> Option<&BudgetCounts> {
         self.budget_counts.get(budget)
     }
 
-    /// Invariant: the label indexes have seen the change.
+    /// Invariant: the label indexes are updated first.
     pub(super) fn index_budgets(&mut self, change: &InformerEvent) {
         if let Some((old, new)) = change.of::<PodDisruptionBudget>() {
             let [before, after] =
@@ -68,7 +68,7 @@ impl Caches {
         {
             for (pod, delta) in [(new, 1), (old, -1)] {
                 let Some(pod) = pod else { continue };
-                for name in self.labels.selecting(Kind::PodDisruptionBudget, &pod.metadata) {
+                for name in self.labels.selecting_names(Kind::PodDisruptionBudget, &pod.metadata) {
                     let key = ObjectKey::new(pod.metadata.namespace.clone(), name.clone());
                     if let Some(counts) = self.budget_counts.get_mut(&key) {
                         counts.add_pod(pod, delta);

@@ -1,5 +1,5 @@
-//! The controllers' indexes by label: pods for a selector, orphans for an owner, and owners and
-//! budgets for a pod.
+//! Label indexes for finding pods by selector, adoptable orphans, and the workloads and budgets that select a
+//! pod.
 
 use crate::api::{
     DaemonSet, Deployment, Job, Kind, LabelSelector, Labels, Object, ObjectKey, ObjectMeta,
@@ -21,18 +21,18 @@ const NO_LABELS: &Labels = &Labels::EMPTY;
 pub(super) struct LabelIndexes {
     /// The names of pods by namespace and shared labels.
     groups: SharedMap<(Str, Labels), Shared<OrderedSet<Str>>>,
-    /// Those groups by their labels.
+    /// Indexes `groups` by label.
     group_labels: LabelIndex<Labels>,
     /// Pods and their group, indexed by their per-pod labels.
     per_pod_labels: LabelIndex<(Labels, Str)>,
     /// The names of objects that could be adopted.
     orphans: OrderedMap<Kind, LabelIndex<Str>>,
-    /// The names of objects by their selectors.
+    /// Object names, indexed by selector.
     selectors: OrderedMap<Kind, SelectorIndex<Str>>,
 }
 
 /// The selector of a workload or a PodDisruptionBudget.
-fn selector_of(object: &Object) -> Option<LabelSelector> {
+fn object_selector(object: &Object) -> Option<LabelSelector> {
     let rc_selector =
         || ReplicationController::of(object).map(|workload| workload.spec.selector.clone());
     ReplicaSet::of(object)
@@ -73,7 +73,7 @@ impl LabelIndexes {
             return;
         }
         let [before, after] =
-            [&change.old, &change.new].map(|object| object.as_ref().and_then(selector_of));
+            [&change.old, &change.new].map(|object| object.as_ref().and_then(object_selector));
         if before != after {
             self.selectors.entry(kind).or_default().set(namespace, name.clone(), after.as_ref());
         }
@@ -138,7 +138,7 @@ impl LabelIndexes {
         Some(matches.into_iter().map(|(_, name)| name).collect())
     }
 
-    /// The names of the orphans that a selector selects, sorted.
+    /// The sorted names of the orphans that match a selector.
     pub(super) fn orphans(
         &self,
         kind: Kind,
@@ -151,8 +151,8 @@ impl LabelIndexes {
             .unwrap_or_default()
     }
 
-    /// The names of the objects whose selectors select the object with this metadata, sorted.
-    pub(super) fn selecting(&self, kind: Kind, meta: &ObjectMeta) -> Vec<&Str> {
+    /// The sorted names of the objects of `kind` whose selector matches `meta`.
+    pub(super) fn selecting_names(&self, kind: Kind, meta: &ObjectMeta) -> Vec<&Str> {
         let index = self.selectors.get(&kind);
         index
             .map(|index| index.matching_selectors(&meta.namespace, &meta.labels))

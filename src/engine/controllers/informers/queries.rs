@@ -28,7 +28,7 @@ impl Caches {
         R::cache(self).get(key)
     }
 
-    /// The objects of one namespace, by name.
+    /// The objects in a namespace, sorted by name.
     pub fn in_namespace<'a, R: Cached>(
         &'a self,
         namespace: &'a str,
@@ -63,7 +63,7 @@ impl Caches {
         pods.by(if is_generated && is_complete { BY_JOB } else { BY_CONTROLLER }, &key)
     }
 
-    /// The nodes and the CPU of each zone.
+    /// The node count and total CPU per zone.
     pub(crate) const fn zones(&self) -> &ZoneTotals {
         &self.zones
     }
@@ -78,7 +78,7 @@ impl Caches {
     }
 
     /// The orphaned pods, ReplicaSets or ControllerRevisions that match `selector`, sorted by name.
-    pub(crate) fn adoptable<'a, R: Cached>(
+    pub(crate) fn adoptable_orphans<'a, R: Cached>(
         &'a self,
         namespace: &Str,
         selector: &LabelSelector,
@@ -86,12 +86,12 @@ impl Caches {
         self.get_by_names(namespace.clone(), self.labels.orphans(R::KIND, namespace, selector))
     }
 
-    /// The workloads or budgets whose selectors select the object with this metadata, by name.
-    pub(crate) fn selecting<'a, R: Cached>(
+    /// The workloads or budgets whose selector matches `meta`, sorted by name.
+    pub(crate) fn objects_selecting<'a, R: Cached>(
         &'a self,
         meta: &ObjectMeta,
     ) -> impl Iterator<Item = &'a Arc<R>> + use<'a, R> {
-        self.get_by_names(meta.namespace.clone(), self.labels.selecting(R::KIND, meta))
+        self.get_by_names(meta.namespace.clone(), self.labels.selecting_names(R::KIND, meta))
     }
 
     fn get_by_names<'a, R: Cached>(
@@ -115,17 +115,15 @@ impl Caches {
         best_match(claim, candidates.into_iter(), delay_binding)
     }
 
-    /// The Secrets that hold a token of a ServiceAccount.
-    pub(crate) fn tokens_of(&self, account: ObjectKey) -> impl Iterator<Item = &Arc<Secret>> {
+    pub(crate) fn token_secrets(&self, account: ObjectKey) -> impl Iterator<Item = &Arc<Secret>> {
         self.secrets.lister().by(BY_ACCOUNT, &IndexKey::Object(account))
     }
 
-    /// The Services with node ports.
-    pub(crate) fn exposed_services(&self) -> impl Iterator<Item = &Arc<Service>> {
+    pub(crate) fn node_port_services(&self) -> impl Iterator<Item = &Arc<Service>> {
         self.services.lister().by(EXPOSED, &IndexKey::Name(Str::new()))
     }
 
-    /// The pods of a node.
+    /// The pods bound to a node.
     pub fn pods_on(&self, node: &Str) -> impl Iterator<Item = &Arc<Pod>> {
         self.pods.lister().by(BY_NODE, &IndexKey::Name(node.clone()))
     }
@@ -163,7 +161,7 @@ impl Caches {
         self.attachments.lister().by(BY_VOLUME, &IndexKey::Name(volume.clone()))
     }
 
-    /// How many active pods a controller object has, by the labels that they share.
+    /// A controller's active pod counts, grouped by shared labels.
     pub fn pod_counts(&self, controller: Uid) -> &[PodGroupCounts] {
         self.pod_counts.of(controller)
     }

@@ -1,4 +1,4 @@
-//! Counts the nodes and the CPU of each zone as nodes change.
+//! Maintains the node count and total CPU of each zone.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::kernel::OrderedMap;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ZoneTotals {
     nodes: ZoneAmounts,
-    /// The CPU of the nodes that count for topology hints.
+    /// The total CPU of the nodes that are eligible for topology hints.
     cpu: ZoneAmounts,
     /// The number of such nodes that lack a zone or CPU.
     unknown: i128,

@@ -21,8 +21,8 @@ pub use crate::aliases::controllers_job_backoff_per_index::*;
 /// The annotation that holds the number of earlier failures of the pod's index.
 /// Source: kubernetes/api:batch/v1/types.go `JobIndexFailureCountAnnotation`.
 pub const FAILURE_COUNT: Str = arcstr::literal!("batch.kubernetes.io/job-index-failure-count");
-/// The same for failures that a rule ignored. Source: kubernetes/kubernetes:pkg/controller/job/
-/// indexed_job_utils.go `jobIndexIgnoredFailureCountAnnotation`.
+/// The annotation that counts failures ignored by the pod failure policy. Source:
+/// kubernetes/kubernetes:pkg/controller/job/indexed_job_utils.go `jobIndexIgnoredFailureCountAnnotation`.
 pub const IGNORED_COUNT: Str =
     arcstr::literal!("batch.kubernetes.io/job-index-ignored-failure-count");
 

@@ -14,8 +14,7 @@ use super::backoff_per_index;
 use super::completion_indexes::{COMPLETION_INDEX, generate_name};
 use super::sync_plan::FINALIZER;
 
-/// The environment variable with a pod's index.
-const INDEX_VARIABLE: Str = arcstr::literal!("JOB_COMPLETION_INDEX");
+const INDEX_ENV_VAR: Str = arcstr::literal!("JOB_COMPLETION_INDEX");
 
 /// The index-independent part of a Job's pods, built once and shared.
 pub(super) fn base_pod(job: &Job) -> Pod {
@@ -43,12 +42,12 @@ pub(super) fn base_pod(job: &Job) -> Pod {
 /// Adds `JOB_COMPLETION_INDEX` unless the container already defines it.
 fn with_index_env_var(container: &Container) -> Container {
     let mut container = container.clone();
-    if !container.env.iter().any(|var| var.name == INDEX_VARIABLE) {
+    if !container.env.iter().any(|var| var.name == INDEX_ENV_VAR) {
         let field_path = format!("metadata.labels['{COMPLETION_INDEX}']").into();
         let field = ObjectFieldSelector { field_path, ..ObjectFieldSelector::default() };
         let from = EnvVarSource { field_ref: Some(field), ..EnvVarSource::default() };
         let value_from = Some(Arc::new(from));
-        container.env.push(EnvVar { name: INDEX_VARIABLE, value_from, ..EnvVar::default() });
+        container.env.push(EnvVar { name: INDEX_ENV_VAR, value_from, ..EnvVar::default() });
     }
     container
 }

@@ -12,7 +12,7 @@ use super::super::replicaset::deletion_order::DeletionOrder;
 #[doc(hidden)]
 pub use crate::aliases::controllers_job_completion_indexes::*;
 
-/// Annotation and label: the pod's index.
+/// The annotation and label that hold a pod's completion index.
 /// Source: kubernetes/api:batch/v1/types.go `JobCompletionIndexAnnotation`.
 pub const COMPLETION_INDEX: Str = arcstr::literal!("batch.kubernetes.io/job-completion-index");
 

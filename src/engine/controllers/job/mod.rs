@@ -3,7 +3,7 @@
 //! Soft state: expectations for creations, deletions and finalizer removals, and the failure count since the
 //! last success. A restart shortens the next backoff.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `sync_plan` | plans a sync as a pure function of the cached state |
 //! | `sync` | the API calls of one sync |
@@ -49,7 +49,7 @@ use sync_plan::has_tracking_finalizer;
 /// How long pod changes are batched before their Job is synced.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `SyncJobBatchPeriod`.
 const BATCH_PERIOD: Span = Span::secs(1);
-/// The first and the longest delay after a failed API call, such as a pod that admission refuses.
+/// The initial and maximum backoff after a failed API call, such as a pod rejected by admission.
 /// Source: as above, `DefaultJobApiBackOff`, `MaxJobApiBackOff`.
 const API_BACKOFF: (Span, Span) = (Span::secs(1), Span::mins(1));
 /// This controller's `managedBy` value. Source: kubernetes/api:batch/v1/types.go `JobControllerName`.
@@ -62,7 +62,6 @@ pub enum JobQueueKey {
     Orphan(ObjectKey),
 }
 
-/// The Job controller.
 #[derive(Clone, Debug, Default)]
 pub struct JobController {
     state: JobSoftState,
@@ -180,7 +179,7 @@ fn jobs_selecting<'a>(
     pod: &'a Pod,
 ) -> impl Iterator<Item = &'a Arc<Job>> {
     let is_narrow = |selector: &LabelSelector| !selector.is_empty();
-    let jobs = view.caches.selecting::<Job>(&pod.metadata);
+    let jobs = view.caches.objects_selecting::<Job>(&pod.metadata);
     jobs.filter(move |job| job.spec.selector.as_ref().is_some_and(is_narrow))
 }
 

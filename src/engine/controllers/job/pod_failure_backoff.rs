@@ -13,10 +13,10 @@ use crate::kernel::{SimTime, Span};
 #[doc(hidden)]
 pub use crate::aliases::controllers_job_pod_failure_backoff::*;
 
-/// The first delay.
+/// The delay after the first failure.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `DefaultJobPodFailureBackOff`.
 pub const INITIAL_BACKOFF: Span = Span::secs(10);
-/// The longest delay. Source: as above, `MaxJobPodFailureBackOff`.
+/// The maximum delay. Source: as above, `MaxJobPodFailureBackOff`.
 pub const MAX_BACKOFF: Span = Span::mins(10);
 
 /// Failures since the last success.

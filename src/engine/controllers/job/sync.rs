@@ -103,7 +103,7 @@ impl JobSync {
         let meta = &job.metadata;
         let selector = job.spec.selector.clone().unwrap_or_default();
         let owned = view.caches.pods_of_job(meta.uid, &selector);
-        let orphans = view.caches.adoptable::<Pod>(&meta.namespace, &selector);
+        let orphans = view.caches.adoptable_orphans::<Pod>(&meta.namespace, &selector);
         let mut claims = claim_objects(meta, &selector, owned, orphans);
         claims.finalizer = Some(FINALIZER);
         let claimed = AdoptionState::begin(claims, (Kind::Job, meta));

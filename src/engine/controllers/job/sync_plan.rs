@@ -71,7 +71,7 @@ pub struct JobActionResult {
 /// The working state of one Job sync.
 #[derive(Clone, Debug)]
 pub struct SyncPlan {
-    /// The Job; its status changes from step to step.
+    /// The working copy of the Job. Each step updates its status.
     pub job: Job,
     /// Failures since the last success, including those found in this sync.
     pub failures: BackoffRecord,
@@ -98,7 +98,7 @@ pub struct SyncPlan {
     pub(super) has_uncounted: bool,
 }
 
-/// An Event: whether it is a warning, its reason and its message.
+/// An Event as `(is_warning, reason, message)`.
 pub type JobEvent = (bool, Str, Str);
 
 /// Whether the pod still has the Job tracking finalizer.

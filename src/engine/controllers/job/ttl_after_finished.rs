@@ -13,7 +13,6 @@ use super::super::controller_trait::{
 };
 use super::super::informers::InformerEvent;
 
-/// The TTL-after-finished controller.
 #[derive(Clone, Debug)]
 pub struct TtlAfterFinishedController;
 

@@ -18,9 +18,7 @@ use crate::wire::api::{ApiCall, Patch};
 #[doc(hidden)]
 pub use crate::aliases::controllers_node_lifecycle_condition_taints::*;
 
-/// Node condition: the network of the node is not set up.
 const NETWORK_UNAVAILABLE: Str = arcstr::literal!("NetworkUnavailable");
-/// Taint: the network of the node is not set up.
 const TAINT_NETWORK_UNAVAILABLE: Str = arcstr::literal!("node.kubernetes.io/network-unavailable");
 
 /// Maps a condition and its status to a taint key.
@@ -63,10 +61,10 @@ pub fn no_schedule_changes(node: &Node, now: Time) -> TaintChange {
     let effect = TaintEffect::NoSchedule;
     let mut change = TaintChange::default();
     let mut reconcile = |key: Str, desired: bool| {
-        let has = has_taint(node, &key, effect);
-        if desired && !has {
+        let is_tainted = has_taint(node, &key, effect);
+        if desired && !is_tainted {
             change.add.push(taint(key, effect, now));
-        } else if has && !desired {
+        } else if is_tainted && !desired {
             change.remove.push(Taint { key, effect, ..Taint::default() });
         }
     };
@@ -135,7 +133,7 @@ pub fn remove_no_execute_taints(node: &Node) -> TaintChange {
     TaintChange { add: Vec::new(), remove }
 }
 
-/// The call that changes a node's taints; none when nothing changes.
+/// The patch that applies a taint change. Empty if nothing changes.
 pub(super) fn patch_taints(node: &Node, change: TaintChange) -> Vec<ApiCall> {
     if change.is_empty() {
         return Vec::new();

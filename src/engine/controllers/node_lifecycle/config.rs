@@ -11,7 +11,7 @@ pub struct Config {
     pub monitor_grace_period: Span,
     /// `node-startup-grace-period`: how long a new node may take to send its first heartbeat. Default: 60 s.
     pub startup_grace_period: Span,
-    /// `node-eviction-rate`: nodes per second and zone that get a NoExecute taint. Default: 0.1.
+    /// `node-eviction-rate`: the number of nodes tainted NoExecute per second in each zone. Default: 0.1.
     pub eviction_rate: f64,
     /// `secondary-node-eviction-rate`: the eviction rate in a large, partially disrupted zone. Default: 0.01.
     pub secondary_eviction_rate: f64,

@@ -37,8 +37,8 @@ impl NodeLifecycleController {
             if !node.metadata.creation_timestamp.is_some_and(Time::is_past) {
                 state.clear_taints = !condition_taints::remove_no_execute_taints(node).is_empty();
                 let message = format!("Node {name} event: Registered Node {name} in Controller");
-                let about = node_reference(name, node.metadata.uid);
-                events.push(PendingEvent::normal(about, REGISTERED_NODE, message));
+                let involved = node_reference(name, node.metadata.uid);
+                events.push(PendingEvent::normal(involved, REGISTERED_NODE, message));
             }
         }
         let before = node.status.conditions.status(&READY).unwrap_or(ConditionStatus::Unknown);
@@ -150,6 +150,6 @@ pub(super) fn mark_pods_not_ready(
 }
 
 pub(super) fn pod_not_ready_event(pod: &Arc<Pod>) -> PendingEvent {
-    let about = ObjectReference::to(Kind::Pod, &pod.metadata);
-    PendingEvent::warning(about, NODE_NOT_READY, arcstr::literal!("Node is not ready"))
+    let involved = ObjectReference::to(Kind::Pod, &pod.metadata);
+    PendingEvent::warning(involved, NODE_NOT_READY, arcstr::literal!("Node is not ready"))
 }

@@ -18,7 +18,7 @@ pub use crate::aliases::controllers_node_lifecycle_heartbeat_monitor::*;
 
 /// The reason of a condition that the kubelet never reported.
 pub const NODE_STATUS_NEVER_UPDATED: Str = arcstr::literal!("NodeStatusNeverUpdated");
-/// Reason of a condition that is no longer reported.
+/// The reason of a condition that the kubelet stopped reporting.
 pub const NODE_STATUS_UNKNOWN: Str = arcstr::literal!("NodeStatusUnknown");
 
 const NEVER_POSTED: Str = arcstr::literal!("Kubelet never posted node status.");
@@ -34,7 +34,7 @@ pub struct NodeHealthData {
     ready: Option<ReadyTimestamps>,
     /// When the last heartbeat was observed, by this controller's clock.
     pub probe: Time,
-    /// When the Ready condition was last seen to change its status, by this controller's clock.
+    /// When the last Ready status transition was observed, by this controller's clock.
     pub ready_transition: Time,
     lease_renewed: Option<Time>,
 }

@@ -1,8 +1,8 @@
 //! Node lifecycle controller: detects failed nodes and marks them with conditions and taints.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `heartbeat_monitor` | the heartbeat grace period, and the conditions after it |
+//! | `heartbeat_monitor` | detecting missed heartbeats and computing the resulting conditions |
 //! | `zone_eviction_rates` | per-zone eviction rates |
 //! | `condition_taints` | taints derived from conditions |
 //! | `config` | the flags |
@@ -63,7 +63,6 @@ const NODE_NOT_READY: Str = arcstr::literal!("NodeNotReady");
 const REGISTERED_NODE: Str = arcstr::literal!("RegisteredNode");
 const REMOVING_NODE: Str = arcstr::literal!("RemovingNode");
 
-/// The node lifecycle controller.
 #[derive(Clone, Debug, Default)]
 pub struct NodeLifecycleController {
     nodes: OrderedMap<Str, MonitoredNode>,
@@ -86,9 +85,9 @@ struct MonitoredNode {
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum NodeLifecycleKey {
-    /// The health of a node.
+    /// Sync a node after a health check.
     Health(Str),
-    /// The NoSchedule taints of a node.
+    /// Sync a node's NoSchedule taints.
     NoSchedule(Str),
     /// A zone's queue of nodes awaiting a NoExecute taint.
     Turn(NodeZone),

@@ -154,9 +154,9 @@ fn zone_taints_one_node_every_ten_seconds() {
     // Two unready nodes never count as a partial disruption.
     run(&mut harness, 55, &names[2..]);
     let tainted_count = |harness: &Harness| {
-        let has =
+        let has_taint =
             |name: &&&str| taints(harness, name).iter().any(|taint| taint.ends_with("NoExecute"));
-        names.iter().filter(has).count()
+        names.iter().filter(has_taint).count()
     };
     assert_eq!(tainted_count(&harness), 1);
     run(&mut harness, 10, &names[2..]);

@@ -51,7 +51,7 @@ pub enum ZoneState {
     FullDisruption,
 }
 
-/// How many nodes of a zone are ready and how many are not.
+/// The numbers of ready and unready nodes in a zone.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ReadyCounts {
     pub ready: u32,
@@ -59,7 +59,7 @@ pub struct ReadyCounts {
 }
 
 impl ReadyCounts {
-    /// Counts one more node.
+    /// Adds a node with this Ready status to the counts.
     pub fn add(&mut self, ready: Option<ConditionStatus>) {
         if ready == Some(ConditionStatus::True) {
             self.ready += 1;
@@ -110,7 +110,7 @@ impl ZoneTracker {
         }
     }
 
-    /// The nodes of a zone that wait for their NoExecute taint.
+    /// The zone's queue of nodes awaiting a NoExecute taint.
     pub fn queue(&mut self, zone: &NodeZone) -> Option<&mut TaintQueue> {
         self.queues.get_mut(zone)
     }
@@ -181,7 +181,7 @@ fn eviction_rate(state: ZoneState, count: ReadyCounts, config: &Config) -> f64 {
 /// A zone's rate-limited queue of nodes awaiting a NoExecute taint. A processed node is not queued again
 /// until it has been ready in between.
 ///
-/// The limit is a token bucket for one token (upstream: `EvictionRateLimiterBurst` = 1).
+/// The rate limiter is a token bucket with a burst of 1, like upstream's `EvictionRateLimiterBurst`.
 #[derive(Clone, Debug)]
 pub struct TaintQueue {
     waiting: VecDeque<Str>,
@@ -204,7 +204,7 @@ pub enum TokenResult {
 }
 
 impl TaintQueue {
-    /// An empty queue with `rate` [nodes/s].
+    /// Creates a queue limited to `rate` nodes per second.
     pub fn new(rate: f64) -> Self {
         TaintQueue {
             waiting: VecDeque::new(),

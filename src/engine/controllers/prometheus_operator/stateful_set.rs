@@ -52,7 +52,7 @@ const POD_SPEC_FIELDS: &str = "affinity automountServiceAccountToken dnsConfig d
     terminationGracePeriodSeconds tolerations topologySpreadConstraints";
 /// Fields copied unchanged into the StatefulSet spec.
 const SET_SPEC_FIELDS: &str = "minReadySeconds persistentVolumeClaimRetentionPolicy replicas";
-/// The other fields that are read here.
+/// The other fields that this module handles.
 const HANDLED_FIELDS: &str = "configMaps image imagePullPolicy paused podMetadata portName resources secrets \
     storage version volumeMounts volumes";
 /// Fields that only affect scraping and retention, as do all fields ending in `Selector`.
@@ -70,20 +70,23 @@ const INPUT_HASH_ANNOTATION: Str = arcstr::literal!("prometheus-operator-input-h
 /// Source: same repository, cmd/operator/main.go `defaultReloaderCPU`, `defaultReloaderMemory`.
 const RELOADER_RESOURCES: [(&str, &str); 2] = [("cpu", "10m"), ("memory", "50Mi")];
 
-fn server(kind: Kind) -> &'static ServerProfile {
+fn server_profile(kind: Kind) -> &'static ServerProfile {
     SERVERS
         .iter()
         .find(|server| server.kind == kind)
         .expect("only the operator's kinds are asked about")
 }
 
-/// Namespace and name of the set of a custom resource.
+/// The key of a custom resource's StatefulSet.
 pub fn key(owner: &Object) -> ObjectKey {
     let meta = owner.meta();
-    ObjectKey::new(meta.namespace.clone(), format!("{}-{}", server(owner.kind()).name, meta.name))
+    ObjectKey::new(
+        meta.namespace.clone(),
+        format!("{}-{}", server_profile(owner.kind()).name, meta.name),
+    )
 }
 
-/// Kind and name of the custom resource whose set has this name.
+/// The kind and name of the custom resource that owns the named StatefulSet.
 pub(super) fn owner_of(set: &str) -> Option<(Kind, &str)> {
     SERVERS
         .iter()
@@ -128,7 +131,7 @@ pub fn unknown_fields(owner: &Object) -> Vec<String> {
     let mut fields: Vec<String> = unknown.map(|(field, _)| format!("spec.{field}")).collect();
     let text =
         |field: &str| spec.get(field).and_then(Value::as_str).filter(|value| !value.is_empty());
-    let majors = server(owner.kind()).majors;
+    let majors = server_profile(owner.kind()).majors;
     if text("version").is_some_and(|version| {
         !majors.iter().any(|major| version.trim_start_matches('v').starts_with(major))
     }) {
@@ -150,7 +153,8 @@ pub fn unknown_fields(owner: &Object) -> Vec<String> {
 /// Builds the StatefulSet. Returns `None` if the resource is paused or its fields do not form a valid pod
 /// spec.
 pub fn stateful_set(owner: &Object, operator: &Container) -> Option<StatefulSet> {
-    let (server, meta, spec) = (server(owner.kind()), owner.meta(), Value::Object(spec_of(owner)));
+    let (server, meta, spec) =
+        (server_profile(owner.kind()), owner.meta(), Value::Object(spec_of(owner)));
     if spec["paused"] == true {
         return None;
     }
@@ -216,20 +220,20 @@ fn data_storage(storage: &Value, default: &str) -> (String, Vec<Value>, Vec<Valu
     (name.to_owned(), Vec::new(), vec![json!({"metadata": {"name": name}, "spec": spec})])
 }
 
-fn items<'s>(spec: &'s Value, field: &str) -> &'s [Value] {
+fn array_field<'s>(spec: &'s Value, field: &str) -> &'s [Value] {
     spec[field].as_array().map_or(&[], Vec::as_slice)
 }
 
 /// The volumes, Secrets and ConfigMaps listed in the custom resource. Pods cannot start without them.
 fn extra_volumes(spec: &Value) -> Vec<Value> {
-    let named = |field| items(spec, field).iter().filter_map(Value::as_str);
+    let named = |field| array_field(spec, field).iter().filter_map(Value::as_str);
     let label = |start: &str, name: &str| {
         let full: String = format!("{start}-{name}").replace('.', "-").chars().take(63).collect();
         full.trim_end_matches('-').to_owned()
     };
     let secret = |name| json!({"name": label("secret", name), "secret": {"secretName": name}});
     let map = |name| json!({"name": label("configmap", name), "configMap": {"name": name}});
-    let volumes = items(spec, "volumes").iter().cloned();
+    let volumes = array_field(spec, "volumes").iter().cloned();
     volumes.chain(named("secrets").map(secret)).chain(named("configMaps").map(map)).collect()
 }
 
@@ -244,8 +248,8 @@ fn server_container(server: &ServerProfile, spec: &Value, data: &str) -> Value {
     };
     let named = extra_volumes(spec);
     let mut mounts = vec![json!({"name": data, "mountPath": format!("/{}", server.name)})];
-    mounts.extend(items(spec, "volumeMounts").iter().cloned());
-    mounts.extend(named.iter().skip(items(spec, "volumes").len()).map(mount));
+    mounts.extend(array_field(spec, "volumeMounts").iter().cloned());
+    mounts.extend(named.iter().skip(array_field(spec, "volumes").len()).map(mount));
     let mut container = json!({
         "name": server.name,
         "image": text("image").unwrap_or(&default),

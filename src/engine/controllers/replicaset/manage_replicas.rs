@@ -20,7 +20,6 @@ use super::{ReplicaSetController, ReplicaSetLike, ReplicaSetPhase, ReplicaSetSyn
 /// The maximum number of pods that one sync creates or deletes.
 /// Source: kubernetes/kubernetes:pkg/controller/replicaset/replica_set.go `BurstReplicas`.
 pub(super) const BURST_REPLICAS: usize = 500;
-/// Size of the first batch.
 /// Source: kubernetes/kubernetes:pkg/controller/controller_utils.go `SlowStartInitialBatchSize`.
 pub(super) const SLOW_START_INITIAL_BATCH_SIZE: usize = 1;
 
@@ -155,7 +154,7 @@ pub fn pod_from_template(kind: Kind, rs: &ReplicaSet) -> Pod {
     Pod { metadata, spec: template.spec.clone(), ..Pod::default() }
 }
 
-/// Whether the API server refused because the namespace is being deleted.
+/// Whether the request was rejected because the namespace is terminating.
 ///
 /// Simplified: matches the message; upstream checks the status cause `NamespaceTerminating`.
 pub fn is_namespace_terminating(status: &Status) -> bool {

@@ -6,9 +6,9 @@
 //! Soft state: the expectations. After a restart the controller at worst creates an extra pod and deletes it
 //! again.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `manage_replicas` | creating pods in slow-start batches, deleting them in the order of `ranking` |
+//! | `manage_replicas` | creating pods in slow-start batches, and deleting surplus pods |
 //! | `deletion_order` | the deletion order of pods |
 //! | `status` | counts and the condition ReplicaFailure |
 //! | `replication_controller` | ReplicationControllers, which are reconciled in the same way |
@@ -171,7 +171,7 @@ impl<O: ReplicaSetLike> Controller for ReplicaSetController<O> {
         }
         let meta = &sync.rs.metadata;
         let owned = view.caches.controlled_by::<Pod>(meta.uid).filter(|pod| is_active(pod));
-        let orphans = view.caches.adoptable::<Pod>(&key.namespace, &sync.rs.spec.selector);
+        let orphans = view.caches.adoptable_orphans::<Pod>(&key.namespace, &sync.rs.spec.selector);
         let orphans = orphans.filter(|pod| is_active(pod));
         let claims = claim_objects(meta, &sync.rs.spec.selector, owned, orphans);
         self.claim_pods(view, sync, claims)
@@ -251,7 +251,9 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
                         && old.metadata.owner_references == pod.metadata.owner_references
                 };
                 if pod.metadata.controller().is_none() && !old.is_some_and(same) {
-                    view.caches.selecting::<O>(&pod.metadata).for_each(|rs| queue.add(rs.key()));
+                    view.caches
+                        .objects_selecting::<O>(&pod.metadata)
+                        .for_each(|rs| queue.add(rs.key()));
                 }
             }
         }
@@ -369,7 +371,7 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
 fn cached_counts(view: &ControllerView<'_>, sync: &ReplicaSetSync) -> Option<ReplicaCounts> {
     let (meta, spec) = (&sync.rs.metadata, &sync.rs.spec);
     let counts = ReplicaCounts::kept(&sync.rs, view.caches.pod_counts(meta.uid))?;
-    let mut orphans = view.caches.adoptable::<Pod>(&meta.namespace, &spec.selector);
+    let mut orphans = view.caches.adoptable_orphans::<Pod>(&meta.namespace, &spec.selector);
     let claims = !meta.is_terminating() && orphans.any(|pod| is_active(pod));
     let too_many = sync.may_manage && counts.replicas > spec.replicas;
     (!claims && !too_many).then_some(counts)

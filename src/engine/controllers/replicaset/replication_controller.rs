@@ -1,4 +1,4 @@
-//! Treats ReplicaSets and ReplicationControllers alike: they differ only in their selector.
+//! A common interface for ReplicaSets and ReplicationControllers, which differ only in their selector.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/replication/conversion.go.
 
@@ -12,9 +12,9 @@ use super::super::informers::Cached;
 
 /// A kind that maintains a number of identical pods.
 pub trait ReplicaSetLike: Cached {
-    /// The name of its controller.
+    /// The name of the controller for this kind.
     const CONTROLLER: &'static str;
-    /// The name under which its controller records Events.
+    /// The controller's Event source.
     const EVENT_SOURCE: &'static str;
     /// The number of workers.
     fn workers(config: &Config) -> u32;

@@ -5,13 +5,13 @@
 //!
 //! Soft state: the pods that need no action. Pod names are deterministic, so no pod is created twice.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `plan_pod_changes` | plans the next actions |
 //! | `pod_identity` | names, ordinals and claims of the pods |
 //! | `pvc_retention` | the PVC retention policy |
 //! | `settled_pods` | the pods that a sync can skip |
-//! | `status` | the counts |
+//! | `status` | computing the status |
 //! | `sync` | the state machine of one sync |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/statefulset.
@@ -40,14 +40,12 @@ use settled_pods::SettledPods;
 
 pub use sync::{StatefulSetSync, truncate_history};
 
-/// The StatefulSet controller.
 #[derive(Clone, Debug, Default)]
 pub struct StatefulSetController {
     settled: OrderedMap<ObjectKey, SettledPods>,
 }
 
 impl StatefulSetController {
-    /// The controller before its first sync.
     pub(crate) const NEW: Self = StatefulSetController { settled: OrderedMap::new() };
 }
 

@@ -101,7 +101,7 @@ pub fn plan_operations(state: &StatefulSetSnapshot<'_>) -> OperationPhases {
 
 /// Plans for a snapshot and `ordinals` from which the settled pods are omitted.
 ///
-/// Invariant: the pods that decide what an update deletes next are not left out.
+/// Invariant: the snapshot includes every pod that affects the rolling update's next deletion.
 pub(super) fn plan_for_ordinals(
     state: &StatefulSetSnapshot<'_>,
     ordinals: &mut dyn Iterator<Item = i32>,

@@ -16,7 +16,7 @@ use super::super::controller_revisions::LABEL_REVISION;
 #[doc(hidden)]
 pub use crate::aliases::controllers_statefulset_pod_identity::*;
 
-/// Label: the pod's own name, so that a Service can select one pod.
+/// The label that holds the pod's name, so that a Service can select a single pod.
 /// Source: kubernetes/api:apps/v1/types.go `StatefulSetPodNameLabel`.
 pub const LABEL_POD_NAME: Str = arcstr::literal!("statefulset.kubernetes.io/pod-name");
 /// Label: the pod's ordinal. Source: as above, `PodIndexLabel`.
@@ -65,12 +65,10 @@ fn template_name(template: &Value) -> &str {
     template["metadata"]["name"].as_str().unwrap_or_default()
 }
 
-/// The name of the claim that a pod gets from a template.
 fn claim_name(set: &StatefulSet, template: &Value, ordinal: i32) -> Str {
     format!("{}-{}-{ordinal}", template_name(template), set.metadata.name).into()
 }
 
-/// The names of a pod's claims.
 pub(super) fn claim_names(set: &StatefulSet, ordinal: i32) -> impl Iterator<Item = Str> {
     set.spec.volume_claim_templates.iter().map(move |template| claim_name(set, template, ordinal))
 }
@@ -95,13 +93,13 @@ pub(super) fn build_claims(set: &StatefulSet, ordinal: i32) -> Vec<Object> {
 /// Whether the pod has a volume for each of its claims.
 pub fn storage_matches(set: &StatefulSet, pod: &Pod) -> bool {
     let ordinal = ordinal(pod);
-    let has = |template: &Value| {
+    let has_volume = |template: &Value| {
         let mut volumes = pod.spec.volumes.iter();
         let volume = volumes.find(|volume| volume.name == *template_name(template));
         let claim = volume.and_then(|volume| volume.persistent_volume_claim.as_ref());
         claim.is_some_and(|claim| claim.claim_name == claim_name(set, template, ordinal))
     };
-    ordinal >= 0 && set.spec.volume_claim_templates.iter().all(has)
+    ordinal >= 0 && set.spec.volume_claim_templates.iter().all(has_volume)
 }
 
 /// Sets the pod's name, namespace and identity labels.

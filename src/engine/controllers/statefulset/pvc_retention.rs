@@ -24,7 +24,7 @@ fn refers_to(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool
     reference.kind == kind && reference.name == owner.name
 }
 
-/// Whether a claim belongs to an older object of the same name.
+/// Whether the claim is owned by a previous object with the same name but a different UID.
 pub fn is_stale(claim: &PersistentVolumeClaim, kind: Kind, owner: &ObjectMeta) -> bool {
     let mut owners = claim.metadata.owner_references.iter();
     owners.any(|reference| refers_to(reference, kind, owner) && reference.uid != owner.uid)

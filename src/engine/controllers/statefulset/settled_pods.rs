@@ -37,7 +37,7 @@ pub(super) struct SettledPods {
     by_revision: OrderedMap<Str, usize>,
     /// The summed counters of the settled pods.
     total: StatusCounters,
-    /// The names of all other pods, and of those that changed since the last sync.
+    /// The names of unsettled pods, including those changed since the last sync.
     unsettled: OrderedSet<Str>,
     /// The in-range ordinals below `settled_end` that have no settled pod.
     gaps: OrderedSet<i32>,
@@ -196,7 +196,7 @@ impl SettledPods {
         self.gaps.iter().copied().chain(rest.filter(is_open))
     }
 
-    /// Adds the settled pods to a status that counts the others.
+    /// Adds the settled pods' counts to a status computed from the unsettled pods.
     pub(super) fn add_to_status(&self, status: &mut StatefulSetStatus) {
         let [replicas, ready, available, current, updated] = self.total;
         status.replicas += replicas;

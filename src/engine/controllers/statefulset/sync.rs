@@ -45,7 +45,7 @@ pub struct StatefulSetSync {
     status: StatefulSetStatus,
     /// The current and update revisions at the start of the sync.
     live: [Str; 2],
-    /// Pods that were deleted for an update.
+    /// The number of pods deleted by the rolling update.
     replaced: i32,
     failed: bool,
     events: EventBuilder,
@@ -86,7 +86,7 @@ impl StatefulSetSync {
             phase: StatefulSetPhase::Idle,
         });
         let meta = &set.metadata;
-        let orphans = view.caches.adoptable::<Pod>(&meta.namespace, &set.spec.selector);
+        let orphans = view.caches.adoptable_orphans::<Pod>(&meta.namespace, &set.spec.selector);
         let mut orphans = orphans.filter(|pod| pod_identity::is_member_of(set, pod)).peekable();
         if orphans.peek().is_none() && sync.plan_unsettled(view, cache).is_some() {
             return sync.run_next_batch(view);
@@ -432,7 +432,7 @@ fn current_and_update_revisions(
     })
 }
 
-/// Finds the claims of the set's namespace by name.
+/// Returns a function that looks up claims by name in the StatefulSet's namespace.
 fn claim_finder<'v>(
     view: &ControllerView<'v>,
     set: &StatefulSet,

@@ -1,4 +1,4 @@
-//! The reclaim policy of a released PersistentVolume that no external provisioner deletes.
+//! Applies the reclaim policy to released PersistentVolumes that no external provisioner deletes.
 //!
 //! Simplified: `Recycle` of a `hostPath` or `nfs` volume starts no recycler pod; the volume stays
 //! Released.
@@ -51,10 +51,11 @@ fn delete(volume: &PersistentVolume) -> ReconcilePlan<VolumeBinderPhase> {
         let call = ApiCall::Delete { kind: Kind::PersistentVolume, key: volume.key(), options };
         return ReconcilePlan::last(vec![call]);
     }
-    let has = |source: &str| meta.rest.get("spec").is_some_and(|spec| spec.get(source).is_some());
+    let has_source =
+        |source: &str| meta.rest.get("spec").is_some_and(|spec| spec.get(source).is_some());
     let cause = if spec.nfs.is_some() {
         "no deletable volume plugin matched"
-    } else if spec.local.is_some() || has("iscsi") || has("fc") {
+    } else if spec.local.is_some() || has_source("iscsi") || has_source("fc") {
         "no volume plugin matched"
     } else {
         // A CSI driver is expected to delete it.
@@ -65,7 +66,7 @@ fn delete(volume: &PersistentVolume) -> ReconcilePlan<VolumeBinderPhase> {
     mark_failed(volume, FAILED_DELETE, message)
 }
 
-/// Marks the volume as Failed, with one Event.
+/// Marks the volume as Failed and records an Event.
 fn mark_failed(
     volume: &PersistentVolume,
     reason: &str,

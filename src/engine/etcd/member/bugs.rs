@@ -1,4 +1,4 @@
-//! Implements the member's injectable [`Bug`]s. None of this is etcd behavior.
+//! Implements the member's injectable bugs (`EtcdBug`). None of this is etcd behavior.
 //!
 //! The correct code calls the `bug_` functions, which do nothing unless their bug is enabled.
 
@@ -18,7 +18,7 @@ const RETRY_AFTER: Span = Span::millis(500);
 /// State used only by the injected bugs.
 #[derive(Debug, Clone, Default)]
 pub(super) struct BugState {
-    /// The applied index as it was saved at the last tick.
+    /// The applied index saved at the last tick.
     saved_index: Index,
     /// Proposals and their next retry times.
     proposed: Vec<(SimTime, Arc<Command>)>,

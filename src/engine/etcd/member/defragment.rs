@@ -16,7 +16,7 @@ use crate::wire::etcd::{Command, EtcdIn, EtcdResponse, EtcdTimer, ResponseHeader
 
 /// Ten seconds per gigabyte.
 ///
-/// Simplified: one figure for all disks.
+/// Simplified: all disks have the same speed.
 const COPY_TIME_PER_BYTE: Span = Span::nanos(10);
 
 /// A defragmentation in progress and the work that it blocks.

@@ -24,7 +24,7 @@ pub(super) struct ElectionTrialState {
 #[derive(Debug, Clone)]
 enum TrialPhase {
     Requested,
-    /// Each follower gets the log up to its index.
+    /// Replicating the log to each follower, up to the given index.
     Replicating(Vec<(NodeId, Index)>),
     /// The last heartbeat has been sent.
     Silent,
@@ -43,7 +43,7 @@ impl Member {
         self.trial.is_some()
     }
 
-    /// The term in which it last crashed for an election trial.
+    /// The term in which this member last crashed for an election trial.
     #[doc(hidden)]
     pub fn trial_crash_term(&self) -> Option<u64> {
         self.faults.trial_crash_term
@@ -108,7 +108,7 @@ impl Member {
         self.trial = Some(trial);
     }
 
-    /// Whether every follower that is connected has acknowledged its part of the log.
+    /// Whether every connected follower has acknowledged the log up to its limit.
     fn followers_reached_limits(&self, cx: &Cx<'_>, limits: &[(NodeId, Index)]) -> bool {
         limits.iter().all(|(id, limit)| {
             let mut progress = self.node.progress().iter();

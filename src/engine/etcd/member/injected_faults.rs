@@ -35,7 +35,7 @@ pub enum MemberFault {
     Duplicate(u32, Span),
     /// The probability of delaying a message, in parts per million, and the maximum delay.
     Reorder(u32, Span),
-    /// Prepares an election trial, which the `ElectionTrialState` timer then starts.
+    /// Prepares an election trial, which starts when the trial timer fires.
     ElectionTrial { uneven_logs: bool, crash_after: Option<Span> },
 }
 

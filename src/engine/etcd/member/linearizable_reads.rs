@@ -72,7 +72,7 @@ impl Member {
         cx.after(self.config.read_index_retry, timer(EtcdTimer::ReadRetry(number)));
         let is_first = batch.contexts.is_empty() || reuses;
         let context = ReadContext(if is_first { number } else { self.requests.next_id() });
-        // Without a leader nothing is sent, and the timer tries again.
+        // Without a leader the request is not sent, and is retried when the timer fires.
         if self.node.read_index(context).is_ok() {
             batch.contexts.push(context);
         }

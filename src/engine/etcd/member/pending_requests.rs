@@ -22,9 +22,9 @@ pub(super) type ReplyAddress = (Slot, u64);
 pub(super) enum PendingRequestId {
     /// A proposal, by command ID.
     Proposal(u64),
-    /// A batch of reads, by its number.
+    /// A read batch, by batch number.
     Read(u64),
-    /// A request that only the leader answers.
+    /// A request forwarded to the leader.
     Forward(u64),
     /// A leadership transfer.
     Transfer(u64),

@@ -69,7 +69,7 @@ impl Member {
         true
     }
 
-    /// The member has learned of its removal, from the log or from a peer: its process exits.
+    /// Exits after the member learns of its removal from the log or from a peer.
     pub(super) fn stop_as_removed(&mut self, cx: &mut Cx<'_>) {
         self.crash();
         self.report_fault(cx, ("member_removed", FaultEffect::Silences), None);

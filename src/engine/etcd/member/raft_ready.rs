@@ -198,7 +198,7 @@ impl Member {
         }
     }
 
-    /// Term, role and leader after a fact that changed one of them.
+    /// The term, role and leader after the given state change.
     fn role_state(&self, fact: Fact) -> (u64, RaftRole, u64) {
         let (role, term) = if let Fact::BecameRole { role, term } = fact {
             (role, term)

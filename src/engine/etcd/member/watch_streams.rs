@@ -38,7 +38,7 @@ impl Member {
             WatchRequest::Create(create)
                 if create.require_leader && self.node.leader().is_none() =>
             {
-                self.watch_hub.refuse_without_leader(&self.store, client, &create)
+                self.watch_hub.reject_without_leader(&self.store, client, &create)
             }
             WatchRequest::Create(create) => {
                 let create = self.bug_skip_revision(create);

@@ -12,14 +12,14 @@ use crate::wire::etcd::{KeyValue, Revision};
 /// The number of changes per chunk.
 const CHUNK_SIZE: usize = 256;
 
-/// Every change from some revision on, ordered by revision, then by operation.
+/// The retained changes, ordered by revision and then by operation.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ChangeHistory {
     chunks: VecDeque<Shared<Vec<Arc<KeyValue>>>>,
 }
 
 impl ChangeHistory {
-    /// Adds a change. Its revision is the newest one or the next.
+    /// Appends a change, which must belong to the latest revision or the next one.
     pub(super) fn push(&mut self, kv: Arc<KeyValue>) {
         match self.chunks.back_mut() {
             Some(chunk) if chunk.len() < CHUNK_SIZE => chunk.push(kv),
@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn compaction_keeps_everything_from_its_revision_on() {
+    fn compaction_keeps_changes_at_or_after_the_compact_revision() {
         let mut history = ChangeHistory::default();
         (2..2000).for_each(|revision| history.push(change(revision)));
         history.compact(1500);

@@ -43,13 +43,13 @@ impl KeyEntry {
         (!found.is_tombstone()).then_some(found)
     }
 
-    /// The number of older versions that are invisible at `floor` or later: all up to `floor` except the
-    /// last, unless that is a tombstone.
-    fn compactable_count(&self, floor: Revision) -> usize {
-        if self.latest.mod_revision <= floor {
+    /// The number of older versions that compaction can remove: all up to `compact_revision` except the last,
+    /// which is removed only if it is a tombstone.
+    fn compactable_count(&self, compact_revision: Revision) -> usize {
+        if self.latest.mod_revision <= compact_revision {
             return self.older.len();
         }
-        let below = self.older.partition_point(|kv| kv.mod_revision <= floor);
+        let below = self.older.partition_point(|kv| kv.mod_revision <= compact_revision);
         let Some(last) = below.checked_sub(1) else { return 0 };
         if self.older[last].is_tombstone() { below } else { last }
     }
@@ -122,12 +122,16 @@ impl KeyIndex {
         entry.older.push(before);
     }
 
-    /// Removes the versions invisible at `floor` or later, calling `on_removed` for each.
-    pub(super) fn compact(&mut self, floor: Revision, mut on_removed: impl FnMut(&KeyValue)) {
+    /// Removes the versions not visible at `compact_revision` or later, calling `on_removed` for each.
+    pub(super) fn compact(
+        &mut self,
+        compact_revision: Revision,
+        mut on_removed: impl FnMut(&KeyValue),
+    ) {
         for id in 0..self.entries.id_limit() {
             let Some(entry) = self.entries.try_get(id) else { continue };
-            let obsolete = entry.compactable_count(floor);
-            let dead = entry.latest.mod_revision <= floor && entry.latest.is_tombstone();
+            let obsolete = entry.compactable_count(compact_revision);
+            let dead = entry.latest.mod_revision <= compact_revision && entry.latest.is_tombstone();
             if obsolete > 0 {
                 let entry = self.entries.get_mut(id);
                 entry.older.drain(..obsolete).for_each(|kv| on_removed(&kv));

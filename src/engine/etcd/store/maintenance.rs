@@ -26,7 +26,7 @@ impl MvccStore {
         CommandResult { freed, ..CommandResult::without_events(result) }
     }
 
-    /// Lists, raises or clears alarms.
+    /// Lists, activates or deactivates alarms.
     pub(super) fn alarm(&mut self, request: &AlarmRequest) -> EtcdResult {
         let matches = |alarm: &AlarmMember| {
             request.alarm.is_none_or(|kind| kind == alarm.alarm)
@@ -53,7 +53,7 @@ impl MvccStore {
         Ok(EtcdResponse::Alarm(AlarmResponse { header: ResponseHeader::at(self.revision), alarms }))
     }
 
-    /// The raised alarms.
+    /// The active alarms.
     pub fn alarms(&self) -> impl Iterator<Item = &AlarmMember> {
         self.alarms.iter()
     }

@@ -4,16 +4,16 @@
 //! events, and members that applied the same commands have equal [hashes](MvccStore::hash_kv). Only lease
 //! expiry uses a clock; it runs on the leader and takes effect through the log.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `shared_key_versions` | the data shared by members that have applied the same log |
 //! | `key_index` | every key with its known versions |
 //! | `change_history` | all changes in order, for watches |
-//! | `range_reads` | range reads |
-//! | `write` | putting and deleting, one revision per command |
-//! | `txn` | comparisons and branches |
-//! | `space_quota` | size, quota |
-//! | `snapshot` | snapshots for a member that lags |
+//! | `range_reads` | range requests |
+//! | `write` | puts and deletes, one revision per command |
+//! | `txn` | transactions |
+//! | `space_quota` | database size and quota |
+//! | `snapshot` | snapshots for lagging members |
 //! | `membership` | cluster membership |
 //! | `maintenance` `leases` | compaction, leases, alarms, hash |
 
@@ -142,7 +142,6 @@ pub struct MvccStore {
 }
 
 impl MvccStore {
-    /// Creates an empty store.
     pub fn new(config: StoreConfig) -> Self {
         MvccStore {
             config,
@@ -252,7 +251,6 @@ impl MvccStore {
         cost == 0 || self.space.size() + cost < self.config.quota()
     }
 
-    /// The newest revision.
     pub fn revision(&self) -> Revision {
         self.revision
     }
@@ -261,7 +259,9 @@ impl MvccStore {
     ///
     /// Simplified: a compaction takes effect as soon as any member that shares the versions applies it.
     pub fn compacted(&self) -> Revision {
-        self.versions.compact_revision.map_or(self.compacted, |floor| floor.max(self.compacted))
+        self.versions
+            .compact_revision
+            .map_or(self.compacted, |revision| revision.max(self.compacted))
     }
 
     /// The current version of a key.
@@ -283,7 +283,6 @@ impl MvccStore {
         &mut self.versions
     }
 
-    /// The lowest revision at which another member reads the same versions.
     pub(in crate::etcd) fn set_min_peer_revision(&mut self, revision: Revision) {
         self.min_peer_revision = revision;
     }

@@ -81,7 +81,6 @@ impl MvccStore {
     }
 }
 
-/// Whether the pair's revisions lie within the filter's bounds.
 fn matches_filter(filter: &RangeFilter, kv: &KeyValue) -> bool {
     let within = |value: Revision, min: Revision, max: Revision| {
         (min == 0 || value >= min) && (max == 0 || value <= max)

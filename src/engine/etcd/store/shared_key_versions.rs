@@ -136,19 +136,19 @@ impl KeyVersions {
         self.log.as_mut()?.pre_compaction.take()
     }
 
-    /// Removes the versions invisible at `floor` or later and returns the bytes freed. `slowest` is the
+    /// Removes the versions superseded at `compact_revision` and returns the bytes freed. `slowest` is the
     /// lowest revision of any other member.
-    pub(super) fn compact(&mut self, floor: Revision, slowest: Revision) -> u64 {
-        if slowest < floor && self.log.is_some() {
+    pub(super) fn compact(&mut self, compact_revision: Revision, slowest: Revision) -> u64 {
+        if slowest < compact_revision && self.log.is_some() {
             let pre_compaction = Shared::new(self.clone());
             if let Some(log) = &mut self.log {
                 log.pre_compaction = Some(pre_compaction);
             }
         }
-        self.compact_revision = Some(floor);
-        self.history.compact(floor);
+        self.compact_revision = Some(compact_revision);
+        self.history.compact(compact_revision);
         let mut freed = 0;
-        self.index.compact(floor, |kv| freed += version_size(kv));
+        self.index.compact(compact_revision, |kv| freed += version_size(kv));
         freed
     }
 

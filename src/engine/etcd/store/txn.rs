@@ -18,8 +18,7 @@ use crate::wire::etcd::{
 impl MvccStore {
     /// Runs a transaction that [only reads](TxnRequest::is_read_only).
     ///
-    /// # Errors
-    /// A read's revision is not readable.
+    /// Errors: a requested revision is in the future or has been compacted.
     pub fn txn_read(&self, request: &TxnRequest) -> Result<TxnResponse, EtcdError> {
         let path = self.compare_to_path(request);
         self.check_branch(request, &path)?;
@@ -138,7 +137,6 @@ impl WriteTxn<'_> {
     }
 }
 
-/// The operations of the chosen branch.
 fn branch(request: &TxnRequest, succeeded: bool) -> &[RequestOp] {
     if succeeded { &request.success } else { &request.failure }
 }

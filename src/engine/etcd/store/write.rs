@@ -62,7 +62,6 @@ impl<'a> WriteTxn<'a> {
         })
     }
 
-    /// Deletes the keys in a range.
     pub(super) fn delete_range(&mut self, request: &DeleteRangeRequest) -> DeleteRangeResponse {
         let kvs = self.live_in_range(&request.range);
         kvs.iter().for_each(|kv| self.delete(kv));

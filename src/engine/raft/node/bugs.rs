@@ -1,7 +1,7 @@
 //! The deliberately incorrect code for each [`Bug`].
 //!
-//! The correct code asks `has_bug` to skip a check, or calls a `bug_` function, which changes
-//! nothing while its switch is off.
+//! The regular code calls `has_bug` to skip a check, or calls a `bug_` function, which has no effect unless
+//! its bug is enabled.
 
 use super::{Node, RoleState};
 use crate::raft::bugs::Bug;
@@ -35,8 +35,8 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Follower side: commits up to the end of its log, whether or not it matches.
     pub(super) fn bug_commit_own_tail(&self, correct: Index, leader_commit: Index) -> Index {
-        let wrong = leader_commit.min(self.log.last().index);
-        if self.has_bug(Bug::CommitBeyondMatch) { wrong } else { correct }
+        let unverified = leader_commit.min(self.log.last().index);
+        if self.has_bug(Bug::CommitBeyondMatch) { unverified } else { correct }
     }
 
     pub(super) fn bug_reset_timer(&mut self) {

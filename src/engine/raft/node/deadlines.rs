@@ -4,7 +4,7 @@ use super::{Node, RoleState};
 use crate::raft::log_value_types::Data;
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// In how many ticks a timer is due, at least one. `jitter` is that of [`Node::tick`].
+    /// At least 1. For `jitter`, see [`Node::tick`].
     pub(crate) fn ticks_until_due(&mut self, jitter: impl FnOnce(u32) -> u32) -> u32 {
         let left = if matches!(self.state, RoleState::Leader(_)) {
             let heartbeat = self.config.heartbeat_tick.saturating_sub(self.clock.heartbeat_elapsed);
@@ -19,7 +19,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Advances by `ticks`, but not past the first due timer, as a paused process would.
     ///
-    /// Invariant: not for lease reads, which record every single tick.
+    /// Invariant: never used with lease reads, which must record every tick.
     pub(crate) fn advance(&mut self, ticks: u32, mut jitter: impl FnMut(u32) -> u32) {
         let Some(idle) = ticks.min(self.ticks_until_due(&mut jitter)).checked_sub(1) else {
             return;

@@ -43,7 +43,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             self.send(from, Body::AppendAccepted { index: committed });
         } else if let Some(outcome) = self.log.try_append(prev, entries) {
             self.record_append(outcome, entries);
-            // The rest of this log may be a deposed leader's: only what matches is committed.
+            // Commit only up to the match index, since later entries may be from a deposed leader.
             self.commit_to(self.bug_commit_own_tail(commit.min(outcome.matched), commit));
             self.send(from, Body::AppendAccepted { index: outcome.matched });
         } else {
@@ -60,7 +60,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
         let Some(first_new) = outcome.first_new else { return };
         let new = entries.iter().skip_while(|entry| entry.index < first_new);
-        // One fact per run of equal terms.
+        // Record one fact for each group of entries with the same term.
         let mut run: Option<(Index, Index, Term)> = None;
         for entry in new {
             match &mut run {
@@ -103,9 +103,9 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.send(from, Body::AppendAccepted { index: self.log.committed() });
     }
 
-    /// Source: Raft paper 5.2 (one vote per term, first come first served) and 5.4.1 (only to a
-    /// log at least as up to date). A granted answer carries the term that was asked about,
-    /// since a pre-vote is about a term this member is not in.
+    /// Source: Raft paper 5.2 (one vote per term, first come first served) and 5.4.1 (the candidate's log
+    /// must be up to date). A granted response carries the request's term, since a pre-vote is for a future
+    /// term.
     pub(super) fn handle_vote_request(
         &mut self,
         from: NodeId,

@@ -65,7 +65,7 @@ impl LeaderState {
 impl<D: Data, S: Clone> Node<D, S> {
     /// Resets all progress and appends an empty entry.
     ///
-    /// Entries of former terms are committed only through it. Source: Raft paper 5.4.2 and 8.
+    /// Entries from earlier terms can only be committed through this entry. Source: Raft paper 5.4.2 and 8.
     pub(super) fn become_leader(&mut self) {
         let last = self.log.last().index;
         let mut lead = LeaderState::new(&self.voters, last, self.config.max_inflight_msgs);

@@ -5,7 +5,7 @@ use crate::raft::follower_progress::{AppendDue, ProgressState};
 use crate::raft::log_value_types::{Data, Entries, Index, NodeId, Position};
 use crate::raft::message::{Body, ReadContext};
 
-/// A run of entries that the next follower may be able to share.
+/// A batch of entries that can be reused for the next follower.
 type SharedBatch<D> = Option<(Index, Entries<D>)>;
 
 impl<D: Data, S: Clone> Node<D, S> {
@@ -43,7 +43,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         };
         let full = progress.state == ProgressState::Replicate && progress.is_inflight_full();
         let entries = match shared {
-            // A full window still lets an empty append through, to learn what got lost.
+            // Send an empty append even when the window is full, to detect lost messages.
             _ if full => Entries::from([]),
             Some((from, entries)) if *from == progress.next => entries.clone(),
             Some(_) | None => {

@@ -27,7 +27,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Switches to a new set of voters and learners after a change is applied.
     ///
-    /// A leader that is no voter any more steps down, unless its options say otherwise.
+    /// A leader that is no longer a voter steps down if `step_down_on_removal` is set.
     pub fn reconfigure(&mut self, voters: VoterSet) {
         if voters == self.voters {
             return;

@@ -1,11 +1,11 @@
 //! ReadIndex, linearizable reads without a log entry: the leader confirms its leadership and
 //! returns its commit index.
 //!
-//! The proof is one round of heartbeats that a majority answers. A new leader first commits an
-//! entry of its own term, since before that it does not know what its predecessors committed.
+//! Leadership is confirmed when a majority responds to a round of heartbeats. A new leader must first commit
+//! an entry in its own term, since until then its commit index may be stale.
 //!
-//! Invariant: only a heartbeat that left after a request arrived can confirm it. So heartbeats
-//! carry the leader's own count of requests, never a caller's context, which may come twice.
+//! Invariant: only a heartbeat sent after a request arrived can confirm it. Heartbeats therefore carry the
+//! leader's request count, not the caller's context, which may be reused.
 //! Source: dissertation 6.4; etcd-io/raft:read_only.go (`ReadOnlySafe`).
 //!
 //! With lease reads the count also increases at every tick, so a response shows the age of its heartbeat. A
@@ -23,14 +23,15 @@ use crate::raft::message::{Body, Message, ReadContext};
 use crate::raft::options::ReadOnly;
 use crate::raft::ready::ReadState;
 
-/// The reads a leader has not answered, oldest first.
+/// The leader's pending reads, oldest first.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ReadQueue {
     /// Reads that wait for the leader's first commit.
     waiting: Vec<(NodeId, ReadContext)>,
     /// Reads that wait for a round of heartbeats.
     pub(super) confirming: Vec<PendingRead>,
-    /// How many requests of this term have entered `confirming`; with lease reads, plus ticks.
+    /// The number of requests added to `confirming` in this term. With lease reads, each tick also increments
+    /// it.
     count: u64,
     /// The highest count that each follower has acknowledged.
     acks: Vec<(NodeId, u64)>,
@@ -79,10 +80,9 @@ impl ReadQueue {
 }
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// Asks which index a linearizable read must wait for; the answer comes in `Ready::reads`.
+    /// Requests the read index for a linearizable read. The result is returned in `Ready::reads`.
     ///
-    /// Errors: [`ProposalDropped::NoLeader`]. A forwarded request may get lost; etcd asks again
-    /// every 500 ms.
+    /// Errors: [`ProposalDropped::NoLeader`]. A forwarded request may be lost; etcd retries every 500 ms.
     pub fn read_index(&mut self, context: ReadContext) -> Result<(), ProposalDropped> {
         match &self.state {
             RoleState::Leader(_) => self.handle_read_index(self.config.id, context),

@@ -1,4 +1,4 @@
-//! Produces the node's `Ready` output and takes the acknowledgements of disk writes.
+//! Produces the node's `Ready` output and handles write acknowledgements.
 
 use std::collections::VecDeque;
 
@@ -14,7 +14,7 @@ pub(super) struct WriteTracker {
     issued: WriteNumber,
     /// The hard state of the last issued write.
     last_issued: HardState,
-    /// The vote that is on disk, with its term.
+    /// The persisted term and vote.
     durable_vote: (Term, Option<NodeId>),
     in_flight: VecDeque<InFlightWrite>,
 }

@@ -11,7 +11,7 @@ use crate::raft::quorum::VoterSet;
 use crate::raft::ready::Role;
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// This member's identity.
+    /// This node's ID.
     pub fn id(&self) -> NodeId {
         self.config.id
     }
@@ -40,7 +40,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.log.entry(index)
     }
 
-    /// The members whose votes count.
+    /// The current voters and learners.
     pub fn voters(&self) -> &VoterSet {
         &self.voters
     }
@@ -74,22 +74,22 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    /// The highest index it knows to be committed.
+    /// The highest index known to be committed.
     pub fn commit(&self) -> Index {
         self.log.committed()
     }
 
-    /// The highest index its state machine has applied.
+    /// The highest applied index.
     pub fn applied_index(&self) -> Index {
         self.log.applied()
     }
 
-    /// The highest index of its log that is on its own disk.
+    /// The highest persisted index.
     pub fn stable_index(&self) -> Index {
         self.log.stable()
     }
 
-    /// The oldest index that can still be sent as an entry.
+    /// The first uncompacted index.
     pub fn first_index(&self) -> Index {
         self.log.first_index()
     }
@@ -109,7 +109,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.log.entries()
     }
 
-    /// The latest snapshot, its own or a leader's.
+    /// The latest snapshot, created locally or received from a leader.
     pub fn snapshot(&self) -> Option<&Snapshot<S>> {
         self.log.snapshot()
     }

@@ -15,14 +15,14 @@ use super::requests::{Alternative, DeviceCount, DeviceRequest, attribute_of};
 
 /// The maximum number of devices per claim.
 /// Source: kubernetes/api:resource/v1/types.go `AllocationResultsMaxSize`.
-const DEVICES_MAX: usize = 32;
+const MAX_DEVICES: usize = 32;
 
 /// The search gives up after this many attempts.
 ///
 /// Simplified: upstream gives up after ten seconds.
-const ATTEMPTS_MAX: usize = 20_000;
+const MAX_ATTEMPTS: usize = 20_000;
 
-/// A device for a request.
+/// A device allocated to a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pick {
     pub(super) request: Str,
@@ -128,7 +128,7 @@ impl<'d> DeviceSearch<'d> {
         }
         for (index, device) in matching.iter().enumerate() {
             self.attempts += 1;
-            let too_many = self.attempts > ATTEMPTS_MAX || self.picks.len() >= DEVICES_MAX;
+            let too_many = self.attempts > MAX_ATTEMPTS || self.picks.len() >= MAX_DEVICES;
             if too_many || matching.len() - index < count {
                 return Ok(false);
             }

@@ -1,8 +1,8 @@
 //! Extended resources (`example.com/gpu: 1`) backed by a DeviceClass: a pod without claims gets one
 //! implicitly where its node does not advertise that resource itself.
 //!
-//! Simplified: the pod's status does not say which container has which request; a claim that is left of an
-//! earlier attempt is used again, where upstream deletes it.
+//! Simplified: the pod status does not map containers to requests. A claim left over from an earlier attempt
+//! is reused; upstream deletes it.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/dynamicresources/extendeddynamicresources.go.
 
 use std::cmp::Reverse;
@@ -17,7 +17,7 @@ use super::requests::DeviceRequest;
 use super::{DeviceCache, DeviceRequirements};
 
 /// The prefix of the implicit extended resource that every DeviceClass provides.
-const BY_CLASS_NAME: &str = "deviceclass.resource.kubernetes.io/";
+const IMPLICIT_RESOURCE_PREFIX: &str = "deviceclass.resource.kubernetes.io/";
 
 /// The maximum length of the name before its random suffix.
 const NAME_MAX: usize = 57;
@@ -38,13 +38,14 @@ fn extended_requests(pod: &Pod) -> impl Iterator<Item = (&Str, (usize, usize), i
         let requests = spec.resources.requests.iter().enumerate();
         requests.map(move |(index, (name, amount))| (name, (container, index), amount))
     });
-    let served = all.filter(|(name, ..)| is_extended(name) || name.starts_with(BY_CLASS_NAME));
+    let served =
+        all.filter(|(name, ..)| is_extended(name) || name.starts_with(IMPLICIT_RESOURCE_PREFIX));
     served
         .map(|(name, index, amount)| (name, index, amount.value()))
         .filter(|(.., count)| *count > 0)
 }
 
-/// Whether a pod asks for a resource that a class might serve.
+/// Whether a pod requests a resource that a DeviceClass might provide.
 pub(in crate::scheduler) fn requests_extended_resources(pod: &Pod) -> bool {
     extended_requests(pod).next().is_some()
 }
@@ -53,10 +54,10 @@ impl DeviceCache {
     /// The newest DeviceClass that serves a resource.
     ///
     /// Source: kubernetes/api:resource/v1/types.go `DeviceClassSpec.ExtendedResourceName`.
-    fn class_of(&self, resource: &str) -> Option<&Str> {
+    fn class_for_resource(&self, resource: &str) -> Option<&Str> {
         let serves = |class: &&Object| {
             let meta = class.meta();
-            resource.strip_prefix(BY_CLASS_NAME) == Some(meta.name.as_str())
+            resource.strip_prefix(IMPLICIT_RESOURCE_PREFIX) == Some(meta.name.as_str())
                 || meta.rest.at("/spec/extendedResourceName").is_some_and(|name| name == resource)
         };
         let classes = self.all(Kind::DeviceClass).filter(serves).map(Object::meta);
@@ -65,13 +66,13 @@ impl DeviceCache {
             .map(|meta| &meta.name)
     }
 
-    /// The resources of a pod that some class serves.
+    /// The pod's requested resources that a DeviceClass provides.
     pub fn served_by_classes(&self, pod: &Pod) -> Vec<Str> {
         if self.ignores_extended || !self.objects.has_listed(&[Kind::DeviceClass]) {
             return Vec::new();
         }
         let names = extended_requests(pod).map(|(name, ..)| name);
-        names.filter(|name| self.class_of(name).is_some()).cloned().collect()
+        names.filter(|name| self.class_for_resource(name).is_some()).cloned().collect()
     }
 
     /// Adds the pod's requests for the `served` resources.
@@ -89,7 +90,7 @@ impl DeviceCache {
         for (resource, (container, index), count) in
             extended_requests(pod).filter(|(name, ..)| served.contains(name))
         {
-            let exactly = json!({"deviceClassName": self.class_of(resource), "allocationMode": "ExactCount", "count": count});
+            let exactly = json!({"deviceClassName": self.class_for_resource(resource), "allocationMode": "ExactCount", "count": count});
             let json = json!({"name": format!("container-{container}-request-{index}"), "exactly": exactly});
             let Some(single) = claim_with_requests(pod, &[&json]) else { continue };
             for request in self.requests(&single)? {

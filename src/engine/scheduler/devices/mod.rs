@@ -1,9 +1,9 @@
 //! Dynamic resource allocation (DRA): the scheduler's device cache, and the allocation of a pod's
 //! claims on a node.
 //!
-//! Nothing is watched before the first pod asks for a device.
+//! The watches start when the first pod requests a device.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `mod` | claims, classes and slices; a pod's requirements |
 //! | `requests` | a claim's requests; device matching |
@@ -47,23 +47,23 @@ pub(super) const KINDS: [Kind; 4] =
 
 /// The maximum number of alternatives per request. Source: kubernetes/api:resource/v1/types.go
 /// `FirstAvailableDeviceRequestMaxSize`.
-const ALTERNATIVES_MAX: i64 = 8;
+const MAX_ALTERNATIVES: i64 = 8;
 
 #[derive(Clone, Debug, Default)]
 pub struct DeviceCache {
-    /// Classes, claims, slices and the rules that taint devices.
+    /// DeviceClasses, ResourceClaims, ResourceSlices and DeviceTaintRules.
     pub objects: LazyWatchCache,
-    /// Whether classes serve no extended resources, as before 1.36.
+    /// Whether DRA-backed extended resources are disabled, as before 1.36.
     pub(super) ignores_extended: bool,
 }
 
-/// A device that a driver offers.
+/// A device published by a driver.
 #[derive(Clone, Debug)]
 pub(super) struct Device {
     id: DeviceId,
     /// The device's node, or `None` if it is reachable from all nodes.
     node: Option<Str>,
-    /// Its entry in the slice.
+    /// The device's entry in its ResourceSlice.
     entry: Value,
     taints: Vec<DeviceTaint>,
     is_taken: bool,
@@ -162,7 +162,6 @@ impl DeviceCache {
         Ok(Some(needs))
     }
 
-    /// Every device that drivers offer.
     fn published_devices(&self) -> Vec<Device> {
         let mut taken = OrderedSet::new();
         for allocation in self.all(Kind::ResourceClaim).filter_map(claim_allocation) {
@@ -256,7 +255,7 @@ impl DeviceRequirements {
                 alternative.name.contains('/')
                     && picks.iter().any(|pick| pick.request == alternative.name)
             });
-            rank += met.map(|(_, index)| ALTERNATIVES_MAX - index).sum::<i64>();
+            rank += met.map(|(_, index)| MAX_ALTERNATIVES - index).sum::<i64>();
         }
         rank
     }
@@ -290,7 +289,7 @@ impl DeviceRequirements {
     }
 }
 
-/// `status.allocation`; `node` is the only machine that reaches the devices.
+/// Builds `status.allocation`. `node` is set if the devices are node-local.
 fn allocation(picks: &[Pick], node: Option<&str>) -> Value {
     let results = picks.iter().map(|pick| {
         let DeviceId { driver, pool, device } = &pick.id;

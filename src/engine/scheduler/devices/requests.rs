@@ -20,7 +20,7 @@ pub(in crate::scheduler) struct DeviceRequest {
 /// Selects the devices of a class that match all the CEL selectors.
 #[derive(Clone, Debug)]
 pub(super) struct Alternative {
-    /// `gpu`, or `gpu/large` for one of several.
+    /// The request name, such as `gpu`, or `gpu/large` for a subrequest.
     pub(super) name: Str,
     selectors: Vec<Expression>,
     pub(super) count: DeviceCount,
@@ -36,7 +36,7 @@ pub(super) enum DeviceCount {
 }
 
 impl DeviceRequest {
-    /// The requests of a claim; `class` finds a DeviceClass.
+    /// Parses a claim's requests. `class` looks up a DeviceClass.
     ///
     /// Errors: upstream's message if the claim cannot be allocated.
     pub(super) fn from_claim<'o>(
@@ -150,18 +150,18 @@ fn device_value(device: &Device) -> Value {
     ])
 }
 
-/// `{"string": "a100"}`, `{"int": 4}`, `{"bool": true}`, `{"version": "1.2.3"}`.
+/// Converts `{"string": "a100"}`, `{"int": 4}`, `{"bool": true}` or `{"version": "1.2.3"}` to a CEL value.
 fn attribute(value: &Json) -> Option<Value> {
     value.as_object()?.values().next().map(Value::from)
 }
 
-/// `{"value": "40Gi"}`
+/// Converts a capacity such as `{"value": "40Gi"}` to a CEL value.
 fn capacity(value: &Json) -> Option<Value> {
     let amount: Quantity = value["value"].as_str()?.parse().ok()?;
     Some(Value::Quantity(amount))
 }
 
-/// An attribute by its full name, `gpu.example.com/model`.
+/// Looks up an attribute by its qualified name, such as `gpu.example.com/model`.
 pub(super) fn attribute_of(device: &Device, name: &str) -> Option<Json> {
     let short =
         name.strip_prefix(device.id.driver.as_str()).and_then(|rest| rest.strip_prefix('/'));

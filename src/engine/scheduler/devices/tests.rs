@@ -105,9 +105,10 @@ fn claim_gets_the_first_devices_that_satisfy_its_requests() {
 
     let absent = json!({"requests": [{"name": "gpu", "exactly": {"deviceClassName": "tpu"}}]});
     assert_eq!(allocate(&[absent], "a"), "request gpu: device class tpu does not exist");
-    let wrong = json!([{"cel": {"expression": "device.attributes['gpu.example.com'].speed > 1"}}]);
+    let invalid_selectors =
+        json!([{"cel": {"expression": "device.attributes['gpu.example.com'].speed > 1"}}]);
     assert_eq!(
-        allocate(&[exactly(json!({"selectors": wrong}))], "a"),
+        allocate(&[exactly(json!({"selectors": invalid_selectors}))], "a"),
         "claim default/c1: CEL runtime error: no such key: speed"
     );
 }
@@ -122,8 +123,10 @@ fn allocated_device_is_exclusive_and_local_to_its_node() {
     for claim in needs.reserved(&first, "b", &chosen) {
         devices.objects.set(Kind::ResourceClaim, claim.key(), Some(claim));
     }
-    let again = devices.wishes(&first).expect("it is there").expect("a claim");
-    assert!(again.are_near("b", &Labels::default()) && !again.are_near("a", &Labels::default()));
+    let reloaded = devices.wishes(&first).expect("it is there").expect("a claim");
+    assert!(
+        reloaded.are_near("b", &Labels::default()) && !reloaded.are_near("a", &Labels::default())
+    );
     let both = devices.wishes(&pod(2)).expect("it can be had").expect("claims");
     assert_eq!(both.choose("b"), Ok(None));
 }

@@ -15,10 +15,10 @@ use crate::scheduler::framework::{
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 
-/// The devices that a claim has cannot be reached from this machine.
+/// The claim's allocated devices are not reachable from the node.
 const UNREACHABLE: &str = "resourceclaim not available on the node";
 
-/// The machine has no such devices, or not enough of them free.
+/// The node has too few free matching devices.
 const NO_DEVICE: &str = "cannot allocate all claims";
 
 #[derive(Clone, Copy, Debug, Default)]

@@ -29,7 +29,7 @@ pub(crate) fn truncate_to_i64(value: f64) -> i64 {
     value as i64
 }
 
-/// An amount as a float, for ratios; amounts beyond 2^53 lose digits there, as upstream's do.
+/// Loses precision above 2^53, as upstream does.
 #[expect(clippy::cast_precision_loss, reason = "a ratio needs no more digits")]
 pub(crate) fn to_f64(amount: i64) -> f64 {
     amount as f64

@@ -15,16 +15,15 @@ use crate::scheduler::framework::{
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 
-/// The pod's own rules are not met.
 pub const NO_MATCH: &str = "node(s) didn't match Pod's node affinity/selector";
-/// The rules that the scheduler's configuration adds are not met.
+/// The node does not match the configured `addedAffinity`.
 pub const NO_MATCH_ENFORCED: &str = "node(s) didn't match scheduler-enforced node affinity";
-/// The terms name different nodes at once.
+/// The terms require conflicting node names.
 pub const CONFLICT: &str = "pod affinity terms conflict";
 
 #[derive(Clone, Debug, Default)]
 pub struct NodeAffinity {
-    /// Rules for every pod on top of its own (`addedAffinity`). Default: none.
+    /// Affinity applied to every pod in addition to its own (`addedAffinity`). Default: none.
     pub added: Option<Arc<Affinity>>,
 }
 

@@ -44,7 +44,7 @@ impl ScorePlugin for NodeResourcesBalancedAllocation {
 
     const OF_ONE_NODE: bool = true;
 
-    /// A pod that asks for none of these resources changes no balance.
+    /// Skips pods that request none of these resources.
     ///
     /// Source: resource_allocation.go, `isBestEffortPod`.
     fn pre_score(&self, pod: &PodInfo, _: &[NodeId], _: &mut Snapshot) -> Option<Self::State> {
@@ -73,7 +73,7 @@ impl ScorePlugin for NodeResourcesBalancedAllocation {
     }
 }
 
-/// The spread around the mean; square roots are exact on every platform, unlike logarithms.
+/// Deterministic, since square roots are identical on every platform, unlike logarithms.
 fn standard_deviation(values: &[f64]) -> f64 {
     match values {
         [] | [_] => 0.0,

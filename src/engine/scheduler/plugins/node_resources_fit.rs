@@ -47,20 +47,18 @@ impl Default for NodeResourcesFit {
 /// How a node's resource allocation is scored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum ScoringStrategy {
-    /// The emptier the better: spreads load.
+    /// Prefers the least utilized nodes, which spreads load.
     #[default]
     LeastAllocated,
-    /// The fuller the better: packs nodes.
+    /// Prefers the most utilized nodes (bin packing).
     MostAllocated,
     /// A piecewise linear function of `(utilization 0..=100, score 0..=10)` points.
     RequestedToCapacityRatio(Vec<(i64, i64)>),
 }
 
-/// Custom scores lie in 0 ..= 10.
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config `MaxCustomPriorityScore`.
 const MAX_CUSTOM_PRIORITY_SCORE: i64 = 10;
 
-/// One resource that is short on a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InsufficientResource {
     pub name: Str,
@@ -83,7 +81,7 @@ impl NodeResourcesFit {
         errors
     }
 
-    /// Every resource that is short, in the order in which they are checked.
+    /// The insufficient resources, in the order checked.
     pub fn insufficient(&self, pod: &PodInfo, node: &NodeInfo) -> Vec<InsufficientResource> {
         let short = self.insufficient_resources(pod, node);
         let (request, available, taken) =
@@ -280,7 +278,7 @@ fn weighted_mean(state: &[ScoredRequest], node: &NodeInfo, score: impl Fn(i64, i
     if weights == 0 { 0 } else { sum / weights }
 }
 
-/// The weighted mean of the curve's values over the resources that score at all, rounded.
+/// The rounded weighted mean of the shape function over the resources with a nonzero score.
 fn score_by_shape(state: &[ScoredRequest], node: &NodeInfo, shape: &[(i64, i64)]) -> i64 {
     let (mut sum, mut weights) = (0, 0);
     for resource in state {

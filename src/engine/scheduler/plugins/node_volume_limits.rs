@@ -13,7 +13,7 @@ use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 use crate::scheduler::volume_binder::{StorageCache, claim_names};
 
-const FULL: &str = "node(s) exceed max volume count";
+const MAX_VOLUMES_EXCEEDED: &str = "node(s) exceed max volume count";
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NodeVolumeLimits;
@@ -37,15 +37,15 @@ fn disks(claims: &StorageCache, pod: &Pod) -> OrderedSet<AttachedDisk> {
 }
 
 /// Whether attaching the required disks would exceed a driver's limit.
-fn is_full(
+fn exceeds_attach_limit(
     snapshot: &Snapshot,
     node_info: &NodeInfo,
     required: &OrderedSet<AttachedDisk>,
     limits: &[(&Str, usize)],
 ) -> bool {
     // The claim count bounds the disk count, so most nodes need no exact count.
-    let at_most = node_info.claims + required.len();
-    if limits.iter().all(|(_, max)| at_most <= *max) {
+    let upper_bound = node_info.claims + required.len();
+    if limits.iter().all(|(_, max)| upper_bound <= *max) {
         return false;
     }
     let pods = node_info.pods.iter().filter_map(|uid| snapshot.pod(*uid));
@@ -59,7 +59,7 @@ fn is_full(
 }
 
 impl FilterPlugin for NodeVolumeLimits {
-    /// The machines that are full.
+    /// The nodes whose attach limit would be exceeded.
     type State = OrderedSet<Str>;
 
     fn pre_filter(&self, info: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Self::State> {
@@ -77,7 +77,9 @@ impl FilterPlugin for NodeVolumeLimits {
             });
             let limits: Vec<(&Str, usize)> = limited.collect();
             let node_info = snapshot.find(name).filter(|_| !limits.is_empty());
-            if node_info.is_some_and(|node_info| is_full(snapshot, node_info, &required, &limits)) {
+            if node_info.is_some_and(|node_info| {
+                exceeds_attach_limit(snapshot, node_info, &required, &limits)
+            }) {
                 full.insert(name.clone());
             }
         }
@@ -91,7 +93,7 @@ impl FilterPlugin for NodeVolumeLimits {
         info: &NodeInfo,
     ) -> Result<(), FilterRejection> {
         if full.contains(&info.name) {
-            let reason = FilterReason::Plain(FULL);
+            let reason = FilterReason::Plain(MAX_VOLUMES_EXCEEDED);
             return Err(FilterRejection::unschedulable(PluginId::NodeVolumeLimits, reason));
         }
         Ok(())

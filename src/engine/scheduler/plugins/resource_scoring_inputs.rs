@@ -13,11 +13,11 @@ pub use crate::aliases::scheduler_plugins_resource_scoring_inputs::*;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WeightedResource {
     pub name: Str,
-    /// 1 ..= 100.
+    /// In the range 1 ..= 100.
     pub weight: i64,
 }
 
-/// CPU and memory, each weighing 1.
+/// CPU and memory, each with weight 1.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go `defaultResourceSpec`.
 pub fn default_resources() -> Vec<WeightedResource> {

@@ -15,7 +15,7 @@ use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct TaintToleration {
-    /// Whether `Gt` and `Lt` count (feature gate `TaintTolerationComparisonOperators`).
+    /// Whether the `Gt` and `Lt` operators are enabled (feature gate `TaintTolerationComparisonOperators`).
     pub comparison_operators: bool,
 }
 

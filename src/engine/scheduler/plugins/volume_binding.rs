@@ -32,7 +32,7 @@ fn rejection(reason: FilterReason) -> FilterRejection {
 }
 
 impl FilterPlugin for VolumeBinding {
-    /// Volumes that not every node can reach, and claims without one.
+    /// The pod's topology-constrained volumes and unbound claims.
     type State = VolumeRequirements;
 
     fn pre_filter(&self, info: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Self::State> {

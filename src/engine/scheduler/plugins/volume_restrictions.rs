@@ -9,7 +9,7 @@ use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 use crate::scheduler::volume_binder::claim_names;
 
-const TAKEN: &str = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access \
+const CLAIM_IN_USE: &str = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access \
                      mode already in-use by another pod";
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -29,19 +29,19 @@ impl FilterPlugin for VolumeRestrictions {
         let exclusive: Vec<_> = claim_names(&info.pod).filter(exclusive).collect();
         let nodes = || snapshot.present().filter(|node| node.claims > 0);
         let pods = || nodes().flat_map(|node| &node.pods);
-        let has = |pod: &PodInfo| {
+        let uses_claim = |pod: &PodInfo| {
             pod.pod.metadata.namespace == *namespace
                 && claim_names(&pod.pod).any(|name| exclusive.contains(&name))
         };
         let taken = !exclusive.is_empty()
-            && pods().filter_map(|uid| snapshot.pod(*uid)).any(|pod| has(pod));
+            && pods().filter_map(|uid| snapshot.pod(*uid)).any(|pod| uses_claim(pod));
         if taken { PreFiltered::Ready(()) } else { PreFiltered::Skip }
     }
 
     fn filter(&self, (): &Self::State, _: &PodInfo, _: &NodeInfo) -> Result<(), FilterRejection> {
         Err(FilterRejection::unschedulable(
             PluginId::VolumeRestrictions,
-            FilterReason::Plain(TAKEN),
+            FilterReason::Plain(CLAIM_IN_USE),
         ))
     }
 

@@ -30,7 +30,7 @@ fn pop_uid(queue: &mut SchedulingQueue) -> Option<u64> {
 }
 
 #[test]
-fn higher_priority_goes_first_then_longer_waiting() {
+fn pods_are_ordered_by_priority_then_waiting_time() {
     let mut queue = SchedulingQueue::new(QueueConfig::default());
     for (uid, priority, now) in [(1, 0, 0), (2, 5, 1), (3, 0, 0), (4, 5, 0)] {
         queue.add(pod(uid, priority), at(now));
@@ -40,7 +40,7 @@ fn higher_priority_goes_first_then_longer_waiting() {
 }
 
 #[test]
-fn back_offs_double_up_to_the_limit() {
+fn backoff_doubles_up_to_the_maximum() {
     for (attempts, secs) in [(0, 0), (1, 1), (2, 2), (4, 8), (5, 10), (200, 10)] {
         let got = backoff_duration(POD_INITIAL_BACKOFF, POD_MAX_BACKOFF, attempts);
         assert_eq!(got, Span::secs(secs), "{attempts}");

@@ -1,6 +1,6 @@
 //! The lock operation of the etcd load generator. A lock is a key attached to its holder's lease.
 //!
-//! The holder writes a second key with the lease, so that the end of a lease deletes several keys.
+//! The holder attaches a second key to the lease, so that expiry or revocation deletes multiple keys.
 
 use crate::kernel::Span;
 use crate::wire::Cx;
@@ -13,10 +13,10 @@ use crate::wire::kubectl_messages::KubectlIn;
 use super::requests::optimistic_txn;
 use super::{CHOICES, ResponseAction, RunningLoad};
 
-/// The time to live of a lease. Unit: seconds.
+/// The lease TTL in seconds.
 const TTL: i64 = 3;
 
-/// A third of the time to live.
+/// A third of the TTL.
 ///
 /// Source: etcd-io/etcd:client/v3/lease.go, `recvKeepAlive`.
 const RENEW_INTERVAL: Span = Span::secs(1);

@@ -14,7 +14,7 @@ use super::{CHOICES, ResponseAction, RunningLoad};
 /// Prefix reads are only issued if there are at most this many keys.
 const MAX_LISTED_KEYS: usize = 64;
 
-/// Historical reads and compactions go back by fewer revisions than this.
+/// The exclusive bound on how many revisions historical reads and compactions go back.
 const REVISIONS_BACK: u64 = 20;
 
 impl RunningLoad {
@@ -88,7 +88,7 @@ fn delete(key: Key) -> DeleteRangeRequest {
     DeleteRangeRequest { range: KeyRange::single(key), prev_kv: true }
 }
 
-/// Makes the changes if the key is as expected, and reads it otherwise.
+/// Builds a compare-and-swap transaction that reads the key if the comparison fails.
 ///
 /// Source: etcd-io/etcd:client/v3/kubernetes/client.go, `OptimisticPut`.
 pub(super) fn optimistic_txn(
@@ -101,7 +101,7 @@ pub(super) fn optimistic_txn(
     EtcdRequest::Txn(TxnRequest { compare, success, failure })
 }
 
-/// The revision of the key's last change according to an answer; 0 if the key is not there.
+/// The key's `mod_revision` from a response, or 0 if the key does not exist.
 pub(super) fn mod_revision(response: &EtcdResponse) -> Revision {
     let read = |range: &RangeResponse| range.kvs.first().map_or(0, |pair| pair.mod_revision);
     if let EtcdResponse::Range(range) = response {

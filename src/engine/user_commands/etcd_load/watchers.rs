@@ -29,7 +29,7 @@ pub(super) struct LoadWatcher {
 }
 
 impl RunningLoad {
-    /// Every second watcher watches one key, the others all keys.
+    /// Half of the watchers watch a single key, and the rest watch all keys.
     pub(super) fn start_watchers(&mut self, cx: &mut Cx<'_>) {
         for number in 0..self.load.watchers {
             let key = self.keys.first().filter(|_| number % 2 == 1).cloned();
@@ -69,7 +69,7 @@ impl RunningLoad {
         cx.after(lifetime, KubectlIn::EtcdLoad(LoadIn::Reconnect(self.number, number)));
     }
 
-    /// A response from this member is missing: TCP would have broken the connection.
+    /// Handles a lost response from this member as a broken TCP connection.
     pub(super) fn on_stream_broken(&mut self, cx: &mut Cx<'_>, member: Slot) {
         let is_affected =
             |watcher: &&mut LoadWatcher| watcher.is_created && watcher.member == Some(member);
@@ -116,7 +116,7 @@ impl RunningLoad {
 }
 
 impl LoadWatcher {
-    /// Cancels the watch, and listens to it until the member confirms that.
+    /// Cancels the watch, but keeps receiving its responses until the member confirms.
     fn close(&mut self, cx: &mut Cx<'_>) {
         self.forget_closing(cx);
         let Some(member) = self.member.take() else { return };

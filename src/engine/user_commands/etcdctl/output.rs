@@ -111,7 +111,7 @@ fn format_txn(response: &TxnResponse) -> String {
         ResponseOp::Range(range) => join_lines(range.kvs.iter().map(format_key_value)),
         ResponseOp::Put(response) => format_put(response),
         ResponseOp::DeleteRange(response) => format_delete(response),
-        // The tool cannot write a nested transaction.
+        // `etcdctl` cannot express nested transactions.
         ResponseOp::Txn(_) => String::new(),
     });
     join_lines([verdict.to_owned()].into_iter().chain(parts.filter(|part| !part.is_empty())))

@@ -111,7 +111,7 @@ impl WatchCommands {
             if has_id || watch.is_created && response.watch_id == PROGRESS_WATCH_ID {
                 watch.last_response_at = Some(cx.now());
             }
-            // A refusal has no ID.
+            // A rejected watch has no ID.
             let is_refusal = response.created && response.canceled;
             let is_addressed = has_id || is_refusal && watch.is_invalid();
             !is_addressed || watch.on_response(cx, response)

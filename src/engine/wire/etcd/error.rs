@@ -25,7 +25,6 @@ pub enum Code {
     DeadlineExceeded,
     /// Members disagree about the data.
     DataLoss,
-    /// Anything else.
     Unknown,
 }
 
@@ -53,7 +52,6 @@ impl Code {
 /// server/storage/mvcc/watcher.go.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum EtcdError {
-    /// The key is empty.
     EmptyKey,
     /// A put tried to keep the value or lease of a missing key.
     KeyNotFound,
@@ -69,11 +67,10 @@ pub enum EtcdError {
     InvalidSortOption,
     /// The revision has been compacted.
     Compacted,
-    /// The revision is not there yet.
+    /// The revision is in the future.
     FutureRev,
     /// The store reached its quota.
     NoSpace,
-    /// No such lease.
     LeaseNotFound,
     /// The lease ID is already in use.
     LeaseExists,
@@ -87,7 +84,7 @@ pub enum EtcdError {
     NoLeader,
     /// Only the leader can do this.
     NotLeader,
-    /// The leader changed while the request was on its way.
+    /// The leader changed while the request was in flight.
     LeaderChanged,
     /// The member is stopping.
     Stopped,
@@ -103,7 +100,6 @@ pub enum EtcdError {
     DeadlineExceeded,
     /// The cluster has not enough healthy members.
     Unhealthy,
-    /// There is no such member.
     MemberNotFound,
     /// The peer URL belongs to an existing member.
     PeerUrlExists,
@@ -130,7 +126,6 @@ pub enum EtcdError {
 }
 
 impl EtcdError {
-    /// The gRPC code and etcd's text.
     fn code_and_message(self) -> (Code, &'static str) {
         use Code::{
             DataLoss, DeadlineExceeded, FailedPrecondition, InvalidArgument, NotFound, OutOfRange,

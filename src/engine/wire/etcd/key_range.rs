@@ -25,7 +25,6 @@ pub struct KeyRange {
 }
 
 impl KeyRange {
-    /// One key.
     pub fn single(key: impl Into<Key>) -> Self {
         KeyRange { key: key.into(), end: RangeEnd::Single }
     }
@@ -65,7 +64,6 @@ impl KeyRange {
         matches!(self.end, RangeEnd::Single)
     }
 
-    /// Whether `key` lies inside.
     pub fn contains(&self, key: &str) -> bool {
         match &self.end {
             RangeEnd::Single => *key == *self.key,

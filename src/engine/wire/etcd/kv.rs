@@ -5,46 +5,41 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Object};
 
-/// A key of the store. etcd's keys are bytes; ours are text, ordered by their bytes all the same.
+/// A key. etcd uses bytes; these are strings in the same byte order.
 pub type Key = crate::api::Str;
 
-/// A store-wide logical time: every transaction that changes something takes the next one.
+/// The store's logical clock, incremented by each mutating transaction.
 ///
 /// An empty store is at 1. In requests, 0 or less means "the current one".
 pub type Revision = i64;
 
-/// The name of a lease. 0 is [`NO_LEASE`].
+/// A lease ID. 0 is [`NO_LEASE`].
 pub type LeaseId = i64;
 
-/// The lease of a key that is attached to none.
 pub const NO_LEASE: LeaseId = 0;
 
-/// What a key holds. A value is shared, never copied and never changed in place.
+/// An immutable, shared value.
 ///
 /// Texts are ordered by their bytes, which is how etcd sorts and compares values.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum Value {
-    /// Plain text.
     Text(Arc<str>),
-    /// A Kubernetes object. Simplified: the API server stores it in protocol buffers; here the
-    /// object itself is shared between all members, and nothing is encoded. It carries the revision
-    /// at which it was written as its `resourceVersion`, which the real API server puts there each
-    /// time it decodes one: so there is one copy of it, and not one for the store and one for all
-    /// others.
+    /// A Kubernetes object. Simplified: it is shared between members instead of being encoded as protobuf.
+    /// Its `resourceVersion` is set on write (upstream sets it on each decode), so the store and its readers
+    /// share one copy.
     Object(Object),
-    /// The same, encrypted by the API server before it came here.
+    /// An object encrypted by the API server.
     Sealed(Arc<Sealed>),
 }
 
 /// An encrypted object.
 ///
-/// Simplified: no cipher is at work. Who asks for [`Value::as_object`] has the key; what somebody
-/// without it finds on the disk, [`stored_bytes`](super::stored_bytes) says.
+/// Simplified: nothing is really encrypted. [`Value::as_object`] returns the plaintext, and
+/// [`stored_bytes`](super::stored_bytes) the bytes on disk.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Sealed {
-    /// With which provider and key, as the value begins on the disk: `k8s:enc:aescbc:v1:key1:`.
+    /// The prefix that names the provider and key: `k8s:enc:aescbc:v1:key1:`.
     pub by: Key,
-    /// What is in it.
     pub object: Object,
 }
 
@@ -57,20 +52,21 @@ impl PartialOrd for Value {
 impl Ord for Value {
     fn cmp(&self, other: &Self) -> Ordering {
         match (self, other) {
-            (Value::Text(one), Value::Text(two)) => one.cmp(two),
+            (Value::Text(left), Value::Text(right)) => left.cmp(right),
             (Value::Text(_), Value::Object(_) | Value::Sealed(_)) => Ordering::Less,
             (Value::Object(_) | Value::Sealed(_), Value::Text(_)) => Ordering::Greater,
-            // Nobody sorts objects by value inside a run; the JSON keeps the order a law.
-            (one, two) => {
-                let json = |value: &Value| value.as_object().map(|it| it.to_json().to_string());
-                (one.seal(), json(one)).cmp(&(two.seal(), json(two)))
+            // Runs never sort objects by value; comparing JSON only keeps the order total.
+            (left, right) => {
+                let json =
+                    |value: &Value| value.as_object().map(|object| object.to_json().to_string());
+                (left.seal(), json(left)).cmp(&(right.seal(), json(right)))
             }
         }
     }
 }
 
 impl Value {
-    /// The value of no bytes: what a tombstone and a pair read with `keys_only` hold.
+    /// The empty value, used for tombstones and `keys_only` reads.
     pub fn empty() -> Self {
         Value::Text(Arc::default())
     }
@@ -84,33 +80,31 @@ impl Value {
         }
     }
 
-    /// The value as it is stored at a revision. Events are many and hardly ever read: they get their
-    /// version [then](Self::object_at).
+    /// The value to store at `revision`. Events are numerous and rarely read, so their version is set [on
+    /// read](Self::object_at).
     #[must_use]
     pub fn written_at(self, revision: Revision) -> Value {
         match self {
             Value::Object(object) if object.kind() != Kind::Event => {
-                Value::Object(versioned(object, revision))
+                Value::Object(with_resource_version(object, revision))
             }
             Value::Sealed(sealed) => {
-                let object = versioned(sealed.object.clone(), revision);
+                let object = with_resource_version(sealed.object.clone(), revision);
                 Value::Sealed(Arc::new(Sealed { by: sealed.by.clone(), object }))
             }
             value @ (Value::Text(_) | Value::Object(_)) => value,
         }
     }
 
-    /// The object that was written at a revision, with that as its version; none in a text.
+    /// The object with `revision` as its resource version; `None` for text.
     pub fn object_at(&self, revision: Revision) -> Option<Object> {
-        self.as_object().map(|object| versioned(object.clone(), revision))
+        self.as_object().map(|object| with_resource_version(object.clone(), revision))
     }
 
-    /// Whether the value has no bytes.
     pub fn is_empty(&self) -> bool {
         self.size() == 0
     }
 
-    /// The text, where the value is one.
     pub fn as_text(&self) -> Option<&str> {
         match self {
             Value::Text(text) => Some(text),
@@ -127,7 +121,7 @@ impl Value {
         }
     }
 
-    /// With which provider and key the value is encrypted; none for what everybody can read.
+    /// The encryption prefix, or `None` if the value is not encrypted.
     pub fn seal(&self) -> Option<&Key> {
         match self {
             Value::Text(_) | Value::Object(_) => None,
@@ -135,8 +129,7 @@ impl Value {
         }
     }
 
-    /// Hands the bytes that identify the value to a hash. Equal values hand over equal bytes, on
-    /// every platform.
+    /// Writes platform-independent bytes to `sink` for hashing.
     pub fn feed(&self, sink: &mut dyn FnMut(&[u8])) {
         match self {
             Value::Text(text) => sink(text.as_bytes()),
@@ -149,7 +142,7 @@ impl Value {
     }
 }
 
-fn versioned(mut object: Object, revision: Revision) -> Object {
+fn with_resource_version(mut object: Object, revision: Revision) -> Object {
     let version = u64::try_from(revision).unwrap_or(0);
     if object.meta().resource_version != version {
         object.meta_mut().resource_version = version;
@@ -175,14 +168,13 @@ impl From<String> for Value {
     }
 }
 
-/// A key with its value and its place in history.
+/// A key-value pair with its revisions.
 ///
 /// Source: etcd-io/etcd:api/mvccpb/kv.proto.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct KeyValue {
-    /// The key.
     pub key: Key,
-    /// What it holds; empty in a tombstone.
+    /// Empty in a tombstone.
     pub value: Value,
     /// The revision at which the key was last created. 0 in a tombstone.
     pub create_revision: Revision,
@@ -190,12 +182,12 @@ pub struct KeyValue {
     pub mod_revision: Revision,
     /// How many changes since the creation, which counts as the first. A deletion resets it to 0.
     pub version: i64,
-    /// The lease that takes the key along when it ends; [`NO_LEASE`] for none.
+    /// The attached lease, or [`NO_LEASE`].
     pub lease: LeaseId,
 }
 
 impl KeyValue {
-    /// What a deletion leaves behind in history: only the key and the revision of its end.
+    /// A deletion marker, with only the key and revision set.
     pub fn tombstone(key: Key, revision: Revision) -> Self {
         KeyValue {
             key,
@@ -207,7 +199,6 @@ impl KeyValue {
         }
     }
 
-    /// Whether this marks the deletion of the key rather than a value.
     pub fn is_tombstone(&self) -> bool {
         self.version == 0
     }

@@ -11,7 +11,7 @@ use super::membership::MemberInfo;
 use super::raft_log_command::{Command, Mutation};
 use super::response::AlarmMember;
 
-/// The whole store at one revision, as a member sends it to another that has fallen too far back.
+/// A snapshot of the store, sent to a member that has fallen too far behind.
 ///
 /// Versions are shared with the sender's store, never copied.
 /// Source: etcd-io/etcd:server/etcdserver/snapshot_merge.go: there it is the database file.
@@ -21,24 +21,22 @@ pub struct StoreImage {
     pub applied: u64,
     /// The newest revision.
     pub revision: Revision,
-    /// The floor of history.
+    /// The compaction revision.
     pub compacted: Revision,
     /// Every known version of every key, in key order, oldest first.
     pub versions: Vec<Arc<KeyValue>>,
-    /// All changes from the floor on, in the order they happened.
+    /// All changes since the compaction revision, in order.
     pub history: Vec<Arc<KeyValue>>,
-    /// The leases with their granted life. Unit: seconds.
+    /// The leases and their granted TTLs in seconds.
     pub leases: Vec<(LeaseId, i64)>,
-    /// The raised alarms.
     pub alarms: Vec<AlarmMember>,
-    /// The members; none where the image stands for the beginning of a cluster.
+    /// Empty if the snapshot bootstraps a cluster.
     pub members: Vec<MemberInfo>,
     /// The size of the store's file. Unit: bytes.
     pub file_bytes: u64,
 }
 
-/// What a Raft snapshot carries: the store when it travels, nothing while it only marks a place
-/// in the log, because the member's own store stands for it.
+/// The payload of a Raft snapshot. `None` for a local snapshot, whose data is the member's store.
 pub type Image = Option<Arc<StoreImage>>;
 
 /// A Raft message between two members.
@@ -54,18 +52,17 @@ impl raft::Data for Command {
     }
 }
 
-/// What a member reminds itself of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum EtcdTimer {
     /// A tick of Raft's logical clock.
     Tick,
     /// The disk has finished its fsync.
     Synced,
-    /// The oldest waiting request may have waited long enough.
+    /// Check for timed-out requests.
     Requests,
-    /// The read with this number has no confirmation yet: ask again.
+    /// Retry the unconfirmed read with this ID.
     ReadRetry(u64),
-    /// Look for leases that have ended.
+    /// Check for expired leases.
     Leases,
     /// Report progress to quiet watchers.
     WatchProgress,
@@ -77,9 +74,9 @@ pub enum EtcdTimer {
     Snapshot(u64),
     /// Keep the streams to the peers open.
     LinkHeartbeat,
-    /// A member that has just started looks whether its peers are connected.
+    /// Check peer connectivity after startup.
     PeersConnected,
-    /// The message with this number, which a fault has held back or copied, leaves.
+    /// Send a message that a fault delayed or duplicated.
     Delayed(u64),
     /// SIGTERM, or the end of the hand-over that follows it.
     Stop,
@@ -89,11 +86,10 @@ pub enum EtcdTimer {
     Trial,
 }
 
-/// Folds what tells one Raft message from another.
 pub(super) fn digest(message: &PeerMessage, digest: &mut Digest) {
     use crate::raft::Body;
     digest.fold(message.term << 8 | 3);
-    let (tag, one, two) = match &message.body {
+    let (tag, first, second) = match &message.body {
         Body::Append { prev, entries, commit } => {
             (1, prev.index << 16 | entries.len() as u64, *commit)
         }
@@ -110,8 +106,8 @@ pub(super) fn digest(message: &PeerMessage, digest: &mut Digest) {
         Body::ReadIndex { context } => (12, context.0, 0),
         Body::ReadIndexResponse { context, index } => (13, context.0, *index),
     };
-    digest.fold(one << 4 | tag);
-    digest.fold(two);
+    digest.fold(first << 4 | tag);
+    digest.fold(second);
 }
 
 impl EtcdTimer {

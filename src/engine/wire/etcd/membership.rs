@@ -7,8 +7,8 @@ const NUMBER_BITS: u32 = 32;
 
 /// The Raft id of a member that the cluster admits on machine `number` after `applied` commands.
 ///
-/// Invariant: no id is given twice, because no two commands follow the same count. A founding
-/// member's id is its number.
+/// Invariant: IDs are unique, because `applied` differs for each command. An initial member's ID is its
+/// machine number.
 /// Simplified: the real id is a hash of the peer URLs and the time.
 /// Source: etcd-io/etcd:server/etcdserver/api/membership/member.go.
 pub(crate) const fn member_id(number: u64, applied: u64) -> u64 {
@@ -26,42 +26,37 @@ pub(crate) const fn admitted_after(id: u64) -> u64 {
     id >> NUMBER_BITS
 }
 
-/// A change of the members.
+/// A membership change.
 ///
 /// Simplified: clients name a member by the number of its machine, in requests and in answers. The
 /// Raft id, which is new each time a member is added, stays among the members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum MemberChange {
-    /// A new one, that has no data yet.
+    /// Adds a member with no data.
     Add {
-        /// Its number; 0 lets the cluster choose.
+        /// The machine number; 0 lets the cluster choose.
         id: u64,
-        /// Whether it only learns at first.
         learner: bool,
     },
-    /// One leaves for good.
     Remove(u64),
     /// A learner becomes a voter.
     Promote(u64),
-    /// A new one has started and makes itself known.
+    /// A new member announces that it has started.
     Publish(u64),
 }
 
-/// A member, as the cluster knows it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MemberInfo {
     /// Its Raft id; in an answer to a client, the number of its machine.
     pub id: u64,
-    /// Whether it only learns.
     pub learner: bool,
     /// Whether it has ever started.
     pub started: bool,
 }
 
-/// Everybody, after the change that was asked for.
+/// The member list after the requested change.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct MembersResponse {
-    /// When.
     pub header: ResponseHeader,
     /// The members in ascending order.
     pub members: Vec<MemberInfo>,

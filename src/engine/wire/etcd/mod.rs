@@ -1,8 +1,7 @@
 //! etcd's protocol: requests, responses, and the commands in the Raft log.
 //!
-//! The shapes follow etcd's own `rpc.proto` and `kv.proto` field by field, with three liberties:
-//! an interval is a [`KeyRange`] (not two byte strings with magic values), a value is a [`Value`]
-//! that is shared and never copied, and an answer is a `Result` with a typed [`EtcdError`].
+//! The types mirror etcd's `rpc.proto` and `kv.proto`, except that ranges are a [`KeyRange`], values are a
+//! shared [`Value`], and responses are a `Result` with an [`EtcdError`].
 //!
 //! Source: etcd-io/etcd:api/etcdserverpb/rpc.proto, api/mvccpb/kv.proto.
 
@@ -49,17 +48,14 @@ pub use watch::{
 /// The inbox of an etcd member.
 #[derive(Debug, Clone)]
 pub enum EtcdIn {
-    /// A client's unary request. The answer comes back as [`EtcdReply::Response`] with the same
-    /// `id`, which is the client's own and means nothing to the member.
+    /// A unary request. The [`EtcdReply::Response`] echoes the client-chosen `id`.
     Client {
-        /// The client's number for this request.
         id: u64,
-        /// What is asked.
         request: Box<EtcdRequest>,
     },
     /// A message on the client's watch stream: there is one stream per client.
     Watch(Box<WatchRequest>),
-    /// Raft, from another member.
+    /// A Raft message from a peer.
     Peer(Box<PeerMessage>),
     /// Keeps the stream between two members open.
     LinkHeartbeat {
@@ -70,41 +66,33 @@ pub enum EtcdIn {
         /// Whether the sender has just started, and wants an answer.
         dials: bool,
     },
-    /// A follower passes on what only the leader can answer.
+    /// A follower forwards a request to the leader.
     Forward {
-        /// The follower's number for it.
         id: u64,
-        /// What is asked.
         request: Box<EtcdRequest>,
     },
     /// The leader's answer to [`EtcdIn::Forward`].
     Forwarded {
-        /// The follower's number for it.
         id: u64,
-        /// The outcome.
         result: Box<EtcdResult>,
     },
-    /// From the host's network: at the address that this seems to come from, no member listens.
+    /// The connection to the peer was refused.
     PeerRefused,
-    /// From another member: the cluster has removed you.
+    /// A peer reports that this member was removed from the cluster.
     Removed,
-    /// A timer of the member's own.
     Timer(EtcdTimer),
 }
 
-/// What a client of etcd gets back.
+/// A message to an etcd client.
 #[derive(Debug, Clone)]
 pub enum EtcdReply {
     /// The answer to the request that carried this `id`.
     Response {
-        /// The number the client gave its request.
         id: u64,
-        /// The outcome.
         result: Box<EtcdResult>,
     },
-    /// Something happened on the client's watch stream.
     Watch(std::sync::Arc<WatchResponse>),
-    /// From the host's network: no member listens there (its process is dead, its machine is not).
+    /// Connection refused: the machine is up but etcd is not running.
     Refused,
 }
 
@@ -124,12 +112,12 @@ impl EtcdIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             EtcdIn::Client { id, request } => {
                 digest.fold(id << 8 | 1);
-                // What is stored passes here once: the digest sees all of it.
+                // Every write passes through here once, so the digest covers all stored data.
                 digest.fold_content(request);
             }
             EtcdIn::Watch(_) => digest.fold(2),
@@ -147,7 +135,7 @@ impl EtcdIn {
 }
 
 impl EtcdReply {
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             EtcdReply::Response { id, result } => {

@@ -1,7 +1,6 @@
 //! The commands in the Raft log: mutating requests only.
 //!
-//! A command carries every fact that its leader had to choose (the id of a lease), so that all
-//! members come to the same state whenever they apply it.
+//! A command includes every value the leader chose, such as a lease ID, so applying it is deterministic.
 
 use std::sync::Arc;
 
@@ -12,25 +11,22 @@ use super::txn::TxnRequest;
 
 /// One entry of the replicated log.
 ///
-/// Cheap to clone: it lies in several logs and travels in several messages.
+/// Cheap to clone, since logs and messages share it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Command {
-    /// Names the request in the whole cluster: the proposing member waits for this number to come
-    /// back out of the log.
+    /// A cluster-wide request ID, which the proposing member waits for.
     pub id: u64,
-    /// What to change.
     pub mutation: Mutation,
-    /// Its size in the log, counted once: every member asks for it at every step of its way.
+    /// The encoded size, cached because it is read often.
     size: usize,
 }
 
 impl Command {
-    /// A command with its number.
     pub fn new(id: u64, mutation: Mutation) -> Self {
         Command { id, size: mutation.wire_size(), mutation }
     }
 
-    /// What a log entry with it weighs. Unit: bytes.
+    /// The size of the log entry in bytes.
     pub const fn size(&self) -> usize {
         self.size
     }
@@ -39,36 +35,30 @@ impl Command {
 /// A change of the replicated state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Mutation {
-    /// Write one key.
     Put(Arc<PutRequest>),
-    /// Delete keys.
     DeleteRange(Arc<DeleteRangeRequest>),
-    /// A transaction.
     Txn(Arc<TxnRequest>),
-    /// Forget history.
     Compact(CompactRequest),
     /// Create the lease with exactly this id.
     LeaseGrant {
-        /// The name, never 0 here.
+        /// Never 0.
         id: LeaseId,
-        /// The wanted life. Unit: seconds.
+        /// The requested TTL in seconds.
         ttl: i64,
     },
     /// End a lease and delete its keys in one revision.
     LeaseRevoke(LeaseId),
     /// Raise or clear an alarm.
     Alarm(AlarmRequest),
-    /// Change who belongs to the cluster.
     Member(MemberChange),
 }
 
 impl Mutation {
-    /// The size of the request in its wire form: what etcd holds against its limit of 1.5 MiB,
-    /// and what a log entry weighs on a link and a disk. Unit: bytes.
+    /// The encoded size in bytes, used for etcd's 1.5 MiB limit and for network and disk costs.
     ///
     /// Counts the protocol-buffer fields of the request, not the envelope around it.
     pub fn wire_size(&self) -> usize {
-        size::of(self)
+        size::mutation_size(self)
     }
 }
 
@@ -82,7 +72,7 @@ mod size {
         TxnRequest,
     };
 
-    pub(super) fn of(mutation: &Mutation) -> usize {
+    pub(super) fn mutation_size(mutation: &Mutation) -> usize {
         match mutation {
             Mutation::Put(put) => self::put(put),
             Mutation::DeleteRange(delete) => self::delete(delete),
@@ -106,12 +96,12 @@ mod size {
     }
 
     fn delete(delete: &DeleteRangeRequest) -> usize {
-        interval(&delete.range) + flag(delete.prev_kv)
+        key_range(&delete.range) + flag(delete.prev_kv)
     }
 
     fn range(range: &RangeRequest) -> usize {
         let filter = &range.filter;
-        interval(&range.range)
+        key_range(&range.range)
             + number(range.limit)
             + number(range.revision)
             + 4
@@ -148,10 +138,10 @@ mod size {
             | CompareTarget::Lease(n) => 1 + varint(n.cast_unsigned()),
             CompareTarget::Value(value) => message(value.size()),
         };
-        4 + interval(&compare.range) + target
+        4 + key_range(&compare.range) + target
     }
 
-    fn interval(range: &KeyRange) -> usize {
+    fn key_range(range: &KeyRange) -> usize {
         bytes(range.key.len()) + bytes(range.end_size())
     }
 
@@ -181,12 +171,12 @@ mod size {
         use super::*;
 
         #[test]
-        fn a_number_takes_a_byte_for_every_seven_bits() {
+        fn varint_uses_one_byte_per_seven_bits() {
             assert_eq!([0, 127, 128, 16_383, 16_384, u64::MAX].map(varint), [1, 1, 2, 2, 3, 10]);
         }
 
         #[test]
-        fn a_put_weighs_what_protocol_buffers_make_of_it() {
+        fn put_size_matches_protobuf_encoding() {
             // tag, length, "key"; tag, two length bytes, 200 bytes; tag, lease 300 in two bytes
             let mut put = PutRequest::new("key", "x".repeat(200));
             put.lease = 300;

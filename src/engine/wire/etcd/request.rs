@@ -5,26 +5,22 @@ use super::kv::{Key, LeaseId, NO_LEASE, Revision, Value};
 use super::membership::MemberChange;
 use super::txn::TxnRequest;
 
-/// Everything a client may ask outside its watch stream.
+/// A unary client request.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum EtcdRequest {
-    /// Read keys.
     Range(RangeRequest),
-    /// Write one key.
     Put(PutRequest),
-    /// Delete keys.
     DeleteRange(DeleteRangeRequest),
     /// Compare, then do one of two lists of operations as one revision.
     Txn(TxnRequest),
-    /// Forget the history below a revision.
+    /// Discard the history below a revision.
     Compact(CompactRequest),
-    /// Create a lease.
     LeaseGrant(LeaseGrantRequest),
     /// End a lease and delete its keys.
     LeaseRevoke(LeaseId),
     /// Renew a lease once.
     LeaseKeepAlive(LeaseId),
-    /// Ask how long a lease still lives.
+    /// Get a lease's remaining TTL.
     LeaseTimeToLive(LeaseTimeToLiveRequest),
     /// List all leases.
     LeaseLeases,
@@ -32,56 +28,43 @@ pub enum EtcdRequest {
     Alarm(AlarmRequest),
     /// Hash the history up to a revision (0: the current one), to compare members.
     HashKv(Revision),
-    /// Ask the member about itself.
     Status,
     /// Give the space that compaction freed back to the file system.
     Defragment,
-    /// Ask the leader to hand over to the member with this id.
+    /// Transfer leadership to the member with this ID.
     MoveLeader(u64),
-    /// List the members.
     MemberList,
-    /// Change them.
+    /// Change the membership.
     Member(MemberChange),
 }
 
-/// In which direction an answer is sorted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Hash)]
 pub enum SortOrder {
     /// As stored, which is ascending by key.
     #[default]
     None,
-    /// Smallest first.
     Ascend,
-    /// Largest first.
     Descend,
 }
 
-/// By which field an answer is sorted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Hash)]
 pub enum SortTarget {
-    /// The key.
     #[default]
     Key,
-    /// The version.
     Version,
     /// The creation revision.
     Create,
     /// The revision of the last change.
     Mod,
-    /// The value.
     Value,
 }
 
 /// Bounds on the revisions of the pairs a range returns; 0 means no bound. Both ends inclusive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Hash)]
 pub struct RangeFilter {
-    /// Lowest `mod_revision`.
     pub min_mod_revision: Revision,
-    /// Highest `mod_revision`.
     pub max_mod_revision: Revision,
-    /// Lowest `create_revision`.
     pub min_create_revision: Revision,
-    /// Highest `create_revision`.
     pub max_create_revision: Revision,
 }
 
@@ -92,20 +75,18 @@ impl RangeFilter {
     }
 }
 
-/// Read the keys of an interval.
+/// Reads a key range.
 ///
 /// Source: etcd-io/etcd:api/etcdserverpb/rpc.proto, `RangeRequest`.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct RangeRequest {
-    /// Which keys.
     pub range: KeyRange,
     /// The revision to read at; 0 or less: the current one.
     pub revision: Revision,
-    /// The most pairs to return, after sorting; 0 or less: all.
+    /// The maximum number of pairs, applied after sorting; 0 or less means no limit.
     pub limit: i64,
-    /// Direction of the order.
     pub sort_order: SortOrder,
-    /// Field of the order. Other than the key, it sorts ascending even without a direction.
+    /// Targets other than the key default to ascending order.
     pub sort_target: SortTarget,
     /// Answer from the member's own state, which may be stale, without asking the leader.
     pub serializable: bool,
@@ -113,7 +94,7 @@ pub struct RangeRequest {
     pub keys_only: bool,
     /// Return only the count.
     pub count_only: bool,
-    /// Drop pairs whose revisions lie outside; the count does not care.
+    /// Filters pairs by revision. Does not affect the count.
     pub filter: RangeFilter,
 }
 
@@ -134,12 +115,10 @@ impl RangeRequest {
     }
 }
 
-/// Write one key.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct PutRequest {
     /// The key. An empty one is refused.
     pub key: Key,
-    /// What it shall hold.
     pub value: Value,
     /// The lease to attach the key to. [`NO_LEASE`] detaches it from any.
     pub lease: LeaseId,
@@ -165,10 +144,8 @@ impl PutRequest {
     }
 }
 
-/// Delete the keys of an interval.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct DeleteRangeRequest {
-    /// Which keys.
     pub range: KeyRange,
     /// Return the deleted pairs.
     pub prev_kv: bool,
@@ -181,60 +158,50 @@ impl DeleteRangeRequest {
     }
 }
 
-/// Forget the history below a revision; what was visible at it stays readable.
+/// Discards the history below a revision. That revision stays readable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct CompactRequest {
-    /// The new floor of history.
     pub revision: Revision,
-    /// Wait until the space is really free. Simplified: here it always is at once.
+    /// Wait until the space is freed. Simplified: this is always immediate.
     pub physical: bool,
 }
 
-/// Create a lease.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct LeaseGrantRequest {
-    /// The wanted life. Unit: seconds. Raised to the server's minimum.
+    /// The requested TTL in seconds, raised to the server's minimum.
     pub ttl: i64,
-    /// The wanted name; [`NO_LEASE`] lets the server choose.
+    /// The requested ID; [`NO_LEASE`] lets the server choose.
     pub id: LeaseId,
 }
 
-/// Ask how long a lease still lives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct LeaseTimeToLiveRequest {
-    /// The lease.
     pub id: LeaseId,
     /// List its keys, too.
     pub keys: bool,
 }
 
-/// What an alarm is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum AlarmType {
-    /// The store reached its quota: only reads and deletions go on.
+    /// The quota is exceeded; only reads and deletes are allowed.
     NoSpace,
-    /// Members disagree about the data: nothing goes on.
+    /// The members' data is inconsistent; requests are rejected.
     Corrupt,
 }
 
-/// What to do with alarms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum AlarmAction {
-    /// List them.
     Get,
-    /// Raise one.
     Activate,
-    /// Clear one.
     Deactivate,
 }
 
 /// List, raise or clear alarms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct AlarmRequest {
-    /// What to do.
     pub action: AlarmAction,
     /// The member the alarm belongs to; 0 for any.
     pub member_id: u64,
-    /// Which alarm; `None` for any.
+    /// `None` matches any alarm.
     pub alarm: Option<AlarmType>,
 }

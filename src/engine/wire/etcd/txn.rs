@@ -4,16 +4,12 @@ use super::key_range::{KeyRange, RangeEnd};
 use super::kv::{Key, LeaseId, Revision, Value};
 use super::request::{DeleteRangeRequest, PutRequest, RangeRequest};
 
-/// How a stored field must stand to the given one.
+/// Compares the stored field (left) with the given value (right).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum CompareOp {
-    /// The same.
     Equal,
-    /// Stored is larger.
     Greater,
-    /// Stored is smaller.
     Less,
-    /// Different.
     NotEqual,
 }
 
@@ -26,20 +22,18 @@ pub enum CompareTarget {
     Create(Revision),
     /// The revision of the last change; 0 for a key that is not there.
     Mod(Revision),
-    /// The value. No comparison with a key that is not there is true, not even "differs".
+    /// Any comparison with a missing key is false, even `NotEqual`.
     Value(Value),
     /// The attached lease; 0 for none and for a key that is not there.
     Lease(LeaseId),
 }
 
-/// One guard of a transaction: every key of the interval must satisfy it.
+/// A transaction condition that every key in the range must satisfy.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Compare {
-    /// Which keys. An interval without any key counts as one key that is not there.
+    /// A range with no keys is treated as one missing key.
     pub range: KeyRange,
-    /// The relation.
     pub op: CompareOp,
-    /// The field and what it is held against.
     pub target: CompareTarget,
 }
 
@@ -53,13 +47,10 @@ impl Compare {
 /// One operation inside a transaction.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum RequestOp {
-    /// Read.
     Range(RangeRequest),
-    /// Write.
     Put(PutRequest),
-    /// Delete.
     DeleteRange(DeleteRangeRequest),
-    /// A transaction inside. Its guards, too, are judged before anything is written.
+    /// A nested transaction. Its conditions are also evaluated before any write.
     Txn(TxnRequest),
 }
 
@@ -68,16 +59,14 @@ pub enum RequestOp {
 /// Source: etcd-io/etcd:api/etcdserverpb/rpc.proto, `TxnRequest`.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Hash)]
 pub struct TxnRequest {
-    /// The guards; none at all means success.
+    /// An empty list always succeeds.
     pub compare: Vec<Compare>,
-    /// What to do if all hold.
     pub success: Vec<RequestOp>,
-    /// What to do otherwise.
     pub failure: Vec<RequestOp>,
 }
 
 impl TxnRequest {
-    /// Whether neither branch can change anything, so that the log need not be asked.
+    /// Whether neither branch writes, so the Raft log can be bypassed.
     ///
     /// A nested transaction counts as a change, whatever it holds.
     /// Source: etcd-io/etcd:server/etcdserver/txn/util.go, `IsTxnReadonly`.

@@ -17,9 +17,7 @@ pub const PROGRESS_WATCH_ID: WatchId = -1;
 /// A message from the client on its stream.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum WatchRequest {
-    /// Start a watcher.
     Create(WatchCreate),
-    /// End one.
     Cancel(WatchId),
     /// Ask up to which revision everything has been sent.
     Progress,
@@ -27,36 +25,30 @@ pub enum WatchRequest {
     CloseStream,
 }
 
-/// Which events a watcher does not want.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Hash)]
 pub struct WatchFilters {
-    /// No puts.
     pub no_put: bool,
-    /// No deletions.
     pub no_delete: bool,
 }
 
-/// Start a watcher.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct WatchCreate {
-    /// The wanted number, unique on the stream; 0 lets the server choose.
+    /// The requested ID, unique on the stream; 0 lets the server choose.
     pub watch_id: WatchId,
-    /// Which keys.
     pub range: KeyRange,
-    /// The first revision of interest; 0: whatever comes next. One below 0 is refused as compacted.
+    /// 0 starts at the next revision. A negative value is rejected as compacted.
     pub start_revision: Revision,
-    /// Send along what was there before each change.
+    /// Include the previous pair in each event.
     pub prev_kv: bool,
-    /// Which events not to send.
     pub filters: WatchFilters,
-    /// Send an empty answer now and then while nothing happens.
+    /// Send periodic progress notifications while idle.
     pub progress_notify: bool,
     /// End the watcher when the member has no leader: the client's `WithRequireLeader`.
     pub require_leader: bool,
 }
 
 impl WatchCreate {
-    /// A watcher for everything that will happen in the interval from now on.
+    /// Watches future changes in `range`.
     pub fn new(range: KeyRange) -> Self {
         WatchCreate {
             watch_id: 0,
@@ -70,12 +62,9 @@ impl WatchCreate {
     }
 }
 
-/// What happened to a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum EventType {
-    /// It was written.
     Put,
-    /// It was deleted.
     Delete,
 }
 
@@ -89,12 +78,10 @@ pub struct Event {
 }
 
 impl Event {
-    /// What happened.
     pub fn kind(&self) -> EventType {
         if self.kv.is_tombstone() { EventType::Delete } else { EventType::Put }
     }
 
-    /// Whether the change brought the key into being.
     pub fn is_create(&self) -> bool {
         !self.kv.is_tombstone() && self.kv.create_revision == self.kv.mod_revision
     }
@@ -105,26 +92,24 @@ impl Event {
 pub struct WatchResponse {
     /// The watcher it belongs to, or [`PROGRESS_WATCH_ID`].
     pub watch_id: WatchId,
-    /// Its place on the client's stream, from 0; a gap means that a partition swallowed something.
+    /// The sequence number on the stream, from 0. A gap means a partition dropped a response.
     ///
-    /// It stands for TCP, which delivers the missing part later or breaks the connection.
+    /// This models TCP, which would retransmit or break the connection.
     pub place: u32,
-    /// The store's revision when it was made; 0 where history was compacted away.
+    /// The store's revision at send time; 0 if the history was compacted.
     pub revision: Revision,
-    /// The watcher now exists.
     pub created: bool,
-    /// The watcher is gone.
     pub canceled: bool,
-    /// If not 0: the watcher wanted history from below this floor, and is gone.
+    /// Nonzero if the watch was canceled because it needed history below this revision.
     pub compact_revision: Revision,
     /// Why the watcher could not be created or is gone.
     pub cancel_reason: Option<EtcdError>,
-    /// What happened, in order of revision, then of operation.
+    /// Ordered by revision, then by operation.
     pub events: Vec<Event>,
 }
 
 impl WatchResponse {
-    /// Whether this only tells how far the stream has come.
+    /// Whether this is a progress notification.
     pub fn is_progress(&self) -> bool {
         self.events.is_empty() && !self.created && !self.canceled
     }

@@ -1,4 +1,4 @@
-//! The words and flags of an `etcdctl` line, and the key operations that they spell.
+//! Parses `etcdctl` arguments and flags into key operations.
 //!
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command/{get,put,del,watch}_command.go.
 
@@ -9,30 +9,29 @@ use crate::wire::etcd::{
     WatchCreate,
 };
 
-/// What is wrong or missing, in a few words.
 pub(super) type Error = &'static str;
 
 /// The flags whose value may be the next word.
-const WITH_VALUE: [&str; 7] =
+const VALUE_FLAGS: [&str; 7] =
     ["--endpoints", "--rev", "--limit", "--consistency", "--lease", "--peer-urls", "--for"];
 
-/// The flags of a line, as far as nobody has asked for them.
+/// The flags that have not been consumed yet.
 pub(super) struct Arguments {
     flags: Vec<String>,
-    /// Those whose value was a word of its own.
+    /// The flags whose value was a separate argument.
     spaced: Vec<String>,
 }
 
 impl Arguments {
-    /// The words of a line that are no flags, and the flags.
-    pub(super) fn read(line: &str) -> Result<(Vec<String>, Arguments), Error> {
+    /// Splits a line into positional arguments and flags.
+    pub(super) fn parse(line: &str) -> Result<(Vec<String>, Arguments), Error> {
         let mut plain = Vec::new();
         let mut arguments = Arguments { flags: Vec::new(), spaced: Vec::new() };
-        let mut words = words(line)?.into_iter();
+        let mut words = split_words(line)?.into_iter();
         while let Some(word) = words.next() {
-            if chooses_format(&word) {
+            if is_output_flag(&word) {
                 return Err(OUTPUT_FORMAT_ERROR);
-            } else if WITH_VALUE.contains(&word.as_str()) {
+            } else if VALUE_FLAGS.contains(&word.as_str()) {
                 let value = words.next().ok_or("a flag lacks its value")?;
                 arguments.flags.push(format!("{word}={value}"));
                 arguments.spaced.push(word);
@@ -45,7 +44,7 @@ impl Arguments {
         Ok((plain, arguments))
     }
 
-    /// The line with `--rev=3` for `--rev 3`, so that whoever reads it later can tell flags from keys.
+    /// Rewrites `--rev 3` as `--rev=3`, so that flag values are distinguishable from keys.
     pub(super) fn with_equals_signs(&self, line: &str) -> String {
         self.spaced.iter().fold(line.to_owned(), |line, flag| {
             let Some((before, after)) = line.split_once(&format!("{flag} ")) else { return line };
@@ -53,38 +52,38 @@ impl Arguments {
         })
     }
 
-    pub(super) fn has(&mut self, name: &str) -> bool {
-        let place = self.flags.iter().position(|flag| flag == name);
-        place.map(|place| self.flags.remove(place)).is_some()
+    pub(super) fn take_flag(&mut self, name: &str) -> bool {
+        let index = self.flags.iter().position(|flag| flag == name);
+        index.map(|index| self.flags.remove(index)).is_some()
     }
 
-    pub(super) fn value(&mut self, name: &str) -> Option<String> {
-        let of = |flag: &String| Some(flag.strip_prefix(name)?.strip_prefix('=')?.to_owned());
-        let place = self.flags.iter().position(|flag| of(flag).is_some())?;
-        of(&self.flags.remove(place))
+    pub(super) fn take_value(&mut self, name: &str) -> Option<String> {
+        let value_of = |flag: &String| Some(flag.strip_prefix(name)?.strip_prefix('=')?.to_owned());
+        let index = self.flags.iter().position(|flag| value_of(flag).is_some())?;
+        value_of(&self.flags.remove(index))
     }
 
-    pub(super) fn end(&self) -> Result<(), Error> {
+    pub(super) fn finish(&self) -> Result<(), Error> {
         if self.flags.is_empty() { Ok(()) } else { Err("this flag is not known here") }
     }
 
-    /// `--for`, which the real tool lacks: when the user presses Ctrl-C.
-    pub(super) fn lasting(&mut self) -> Result<Option<Span>, Error> {
-        let text = self.value("--for");
+    /// `--for`, a Prova extension: the time until the user presses Ctrl-C.
+    pub(super) fn take_duration(&mut self) -> Result<Option<Span>, Error> {
+        let text = self.take_value("--for");
         text.map(|text| text.parse().map_err(|_| "--for is a duration such as 20s")).transpose()
     }
 
     /// `get`, `put` or `del`.
-    pub(super) fn operation(&mut self, words: &[&str]) -> Result<RequestOp, Error> {
+    pub(super) fn parse_operation(&mut self, words: &[&str]) -> Result<RequestOp, Error> {
         Ok(match words {
             ["get", keys @ ..] => RequestOp::Range(self.get(keys)?),
             ["put", key, value] => RequestOp::Put(self.put(key, value)?),
-            ["put", key] if self.has("--ignore-value") => {
+            ["put", key] if self.take_flag("--ignore-value") => {
                 RequestOp::Put(PutRequest { ignore_value: true, ..self.put(key, "")? })
             }
             ["put", ..] => return Err("put needs a key and a value"),
             ["del", keys @ ..] => {
-                let (range, prev_kv) = (self.range(keys)?, self.has("--prev-kv"));
+                let (range, prev_kv) = (self.range(keys)?, self.take_flag("--prev-kv"));
                 RequestOp::DeleteRange(DeleteRangeRequest { range, prev_kv })
             }
             _ => return Err("a request in a txn is get, put or del"),
@@ -94,20 +93,20 @@ impl Arguments {
     /// Source: etcd-io/etcd:etcdctl/ctlv3/command/watch_command.go, `getWatchChan`.
     pub(super) fn watch(&mut self, keys: &[&str]) -> Result<WatchCreate, Error> {
         Ok(WatchCreate {
-            start_revision: self.number("--rev", "a revision is a number")?,
-            prev_kv: self.has("--prev-kv"),
-            progress_notify: self.has("--progress-notify"),
+            start_revision: self.take_number("--rev", "a revision is a number")?,
+            prev_kv: self.take_flag("--prev-kv"),
+            progress_notify: self.take_flag("--progress-notify"),
             require_leader: true,
             ..WatchCreate::new(self.range(keys)?)
         })
     }
 
-    fn number(&mut self, name: &str, error: Error) -> Result<i64, Error> {
-        self.value(name).map_or(Ok(0), |text| text.parse().map_err(|_| error))
+    fn take_number(&mut self, name: &str, error: Error) -> Result<i64, Error> {
+        self.take_value(name).map_or(Ok(0), |text| text.parse().map_err(|_| error))
     }
 
     fn range(&mut self, keys: &[&str]) -> Result<KeyRange, Error> {
-        match (keys, self.has("--prefix"), self.has("--from-key")) {
+        match (keys, self.take_flag("--prefix"), self.take_flag("--from-key")) {
             ([key], false, false) => Ok(KeyRange::single(*key)),
             ([key], true, false) => Ok(KeyRange::prefix(*key)),
             ([key], false, true) => Ok(KeyRange::from_key(*key)),
@@ -118,11 +117,11 @@ impl Arguments {
 
     fn get(&mut self, keys: &[&str]) -> Result<RangeRequest, Error> {
         let mut request = RangeRequest::new(self.range(keys)?);
-        request.keys_only = self.has("--keys-only");
-        request.count_only = self.has("--count-only");
-        request.revision = self.number("--rev", "a revision is a number")?;
-        request.limit = self.number("--limit", "a limit is a number")?;
-        request.serializable = match self.value("--consistency").as_deref() {
+        request.keys_only = self.take_flag("--keys-only");
+        request.count_only = self.take_flag("--count-only");
+        request.revision = self.take_number("--rev", "a revision is a number")?;
+        request.limit = self.take_number("--limit", "a limit is a number")?;
+        request.serializable = match self.take_value("--consistency").as_deref() {
             None | Some("l") => false,
             Some("s") => true,
             Some(_) => return Err("--consistency is l (linearizable) or s (serializable)"),
@@ -132,19 +131,19 @@ impl Arguments {
 
     fn put(&mut self, key: &str, value: &str) -> Result<PutRequest, Error> {
         Ok(PutRequest {
-            lease: self.value("--lease").map_or(Ok(NO_LEASE), |id| lease_id(&id))?,
-            prev_kv: self.has("--prev-kv"),
-            ignore_lease: self.has("--ignore-lease"),
+            lease: self.take_value("--lease").map_or(Ok(NO_LEASE), |id| lease_id(&id))?,
+            prev_kv: self.take_flag("--prev-kv"),
+            ignore_lease: self.take_flag("--ignore-lease"),
             ..PutRequest::new(key, value)
         })
     }
 }
 
 /// Whether a word is the flag `-w`, which would otherwise be taken for a key or a value.
-fn chooses_format(word: &str) -> bool {
+fn is_output_flag(word: &str) -> bool {
     let format = word.strip_prefix("--write-out").or_else(|| word.strip_prefix("-w"));
-    let known = ["", "simple", "json", "table", "fields", "protobuf"];
-    format.is_some_and(|format| format.starts_with('=') || known.contains(&format))
+    let formats = ["", "simple", "json", "table", "fields", "protobuf"];
+    format.is_some_and(|format| format.starts_with('=') || formats.contains(&format))
 }
 
 /// A lease's ID in hexadecimal, `$lease` for the newest, or `$lease1` for the first.
@@ -160,19 +159,19 @@ pub(super) fn lease_id(text: &str) -> Result<LeaseId, Error> {
 /// Splits a line at white space; a word that begins with a quote ends with the same one.
 ///
 /// Source: etcd-io/etcd:etcdctl/ctlv3/command/util.go, `Argify`.
-pub(super) fn words(line: &str) -> Result<Vec<String>, Error> {
+pub(super) fn split_words(line: &str) -> Result<Vec<String>, Error> {
     let mut words = Vec::new();
     let mut rest = line.trim_start();
     while !rest.is_empty() {
-        let (word, after) = word(rest, char::is_whitespace)?;
+        let (word, after) = next_word(rest, char::is_whitespace)?;
         words.push(word);
         rest = after.trim_start();
     }
     Ok(words)
 }
 
-/// The first word and what follows it. One without quotes ends before a character that `ends` it.
-pub(super) fn word(text: &str, ends: fn(char) -> bool) -> Result<(String, &str), Error> {
+/// Returns the first word and the rest. An unquoted word stops at a character that matches `ends`.
+pub(super) fn next_word(text: &str, ends: fn(char) -> bool) -> Result<(String, &str), Error> {
     let mut chars = text.chars();
     let Some(quote @ ('"' | '\'')) = chars.next() else {
         let (word, rest) = text.split_at(text.find(ends).unwrap_or(text.len()));

@@ -3,14 +3,14 @@
 //! An empty line ends each of the three parts. So that it fits in one line, `;` ends a line too.
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command/txn_command.go.
 
-use super::arguments::{Arguments, Error, lease_id, word, words};
+use super::arguments::{Arguments, Error, lease_id, next_word, split_words};
 use crate::wire::etcd::{Compare, CompareOp, CompareTarget, RequestOp, TxnRequest};
 
 const MALFORMED: Error =
     "a comparison is value(KEY) = TEXT, or the same with version, create, mod or lease";
 
 /// Takes a here-document apart: the command line before `<<WORD`, and the lines up to `WORD`.
-pub(super) fn here_document(text: &str) -> Option<(&str, &str)> {
+pub(super) fn split_heredoc(text: &str) -> Option<(&str, &str)> {
     let (first, rest) = text.split_once('\n')?;
     let (line, mark) = first.split_once("<<").filter(|(_, mark)| !mark.starts_with('<'))?;
     let mark = mark.trim().trim_start_matches('-').trim().trim_matches(['"', '\'']);
@@ -37,16 +37,16 @@ pub(super) fn lines(input: &str) -> Vec<&str> {
     lines
 }
 
-pub(super) fn read(lines: &[&str]) -> Result<TxnRequest, Error> {
+pub(super) fn parse(lines: &[&str]) -> Result<TxnRequest, Error> {
     if lines.is_empty() {
         return Err("txn needs its input: txn <<< value(k) = 1; ; put k 2; ; get k");
     }
     let mut parts = lines.split(|line| line.is_empty());
     let mut part = || parts.next().unwrap_or_default().iter().copied();
     let txn = TxnRequest {
-        compare: part().map(compare).collect::<Result<_, _>>()?,
-        success: part().map(request).collect::<Result<_, _>>()?,
-        failure: part().map(request).collect::<Result<_, _>>()?,
+        compare: part().map(parse_compare).collect::<Result<_, _>>()?,
+        success: part().map(parse_request).collect::<Result<_, _>>()?,
+        failure: part().map(parse_request).collect::<Result<_, _>>()?,
     };
     if parts.next().is_some() {
         return Err("a txn has three parts: comparisons, success requests, failure requests");
@@ -55,15 +55,15 @@ pub(super) fn read(lines: &[&str]) -> Result<TxnRequest, Error> {
 }
 
 /// Source: etcd-io/etcd:etcdctl/ctlv3/command/txn_command.go, `ParseCompare`.
-fn compare(line: &str) -> Result<Compare, Error> {
+fn parse_compare(line: &str) -> Result<Compare, Error> {
     if matches!(line.split_whitespace().next(), Some("get" | "put" | "del")) {
         return Err(
             "an empty line, or `; ;`, ends the comparisons: txn <<< value(k) = 1; ; put k 2",
         );
     }
     let (field, rest) = line.split_once('(').ok_or(MALFORMED)?;
-    let (key, rest) = word(rest, |ch| ch == ')')?;
-    let rest = words(rest.strip_prefix(')').ok_or(MALFORMED)?)?;
+    let (key, rest) = next_word(rest, |ch| ch == ')')?;
+    let rest = split_words(rest.strip_prefix(')').ok_or(MALFORMED)?)?;
     let [relation, value] = rest.as_slice() else { return Err(MALFORMED) };
     let relation = match relation.as_str() {
         "=" => CompareOp::Equal,
@@ -84,9 +84,9 @@ fn compare(line: &str) -> Result<Compare, Error> {
     Ok(Compare::new(key.as_str(), relation, target))
 }
 
-fn request(line: &str) -> Result<RequestOp, Error> {
-    let (words, mut flags) = Arguments::read(line)?;
+fn parse_request(line: &str) -> Result<RequestOp, Error> {
+    let (words, mut flags) = Arguments::parse(line)?;
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    let request = flags.operation(&words)?;
-    flags.end().map(|()| request)
+    let request = flags.parse_operation(&words)?;
+    flags.finish().map(|()| request)
 }

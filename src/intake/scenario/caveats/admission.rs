@@ -150,7 +150,7 @@ mod tests {
             object(Kind::ConfigMap, &named),
         ];
         let caveats = admission_caveats(&ObjectIndex::new(objects.iter().collect()));
-        let about: Vec<&str> = caveats.iter().map(|caveat| caveat.object.as_str()).collect();
-        assert_eq!(about, ["ConfigMap/default/b"]);
+        let affected: Vec<&str> = caveats.iter().map(|caveat| caveat.object.as_str()).collect();
+        assert_eq!(affected, ["ConfigMap/default/b"]);
     }
 }

@@ -93,7 +93,7 @@ pub(super) fn command_caveats(
                 caveats.push(Caveat::new(object, "spec.dnsPolicy", CaveatKind::Unready));
             }
             if is_job {
-                // Elsewhere the run shows that it waits in vain.
+                // In other cases the simulation itself shows that the wait never ends.
                 let names = services.iter().filter(|name| !service_exists(name, objects));
                 let field = |name| format!("spec.containers[{}].command ({name})", container.name);
                 caveats
@@ -190,7 +190,7 @@ fn script_exit_caveat(
         || !is_init && spec.restart_policy == RestartPolicy::Always;
     let ProcessEnd::Exits(after, code) = behavior.end else { return None };
     // A container that succeeds after running this long restarts without backoff.
-    // Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `MaxContainerBackOff`, twice of it.
+    // Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `MaxContainerBackOff`, doubled.
     let must_run = must_run && (code != 0 || after < Span::mins(10));
     let turn = if must_run { CaveatKind::Ends } else { CaveatKind::Fails };
     let field = format!("spec.containers[{}].command ({file})", container.name);

@@ -29,7 +29,7 @@ const TEXTS: [(&str, Text); 5] = [
     (CUSTOM_WORKLOAD, Text::CustomWorkload),
 ];
 
-/// Parts of the names of node autoscalers.
+/// Substrings that identify node autoscalers by name.
 const AUTOSCALER_NAMES: [&str; 2] = ["cluster-autoscaler", "karpenter"];
 /// Source: kubernetes-sigs/karpenter:pkg/apis/v1/labels.go `NodePoolLabelKey`.
 const NODE_POOL: &str = "karpenter.sh/nodepool";
@@ -156,7 +156,7 @@ impl Caveat {
         (length <= INSTANT).then_some(false)
     }
 
-    /// The sentence of a caveat about a controller of a dumped cluster; `None` for any other.
+    /// The message for a dump controller caveat; `None` for other caveats.
     #[doc(hidden)]
     pub fn dump_controller_text(&self, objects: &str, lang: Lang) -> Option<String> {
         let has_field = |field: &str| self.turn == CaveatKind::Brings && self.field == field;

@@ -139,11 +139,11 @@ pub(super) fn volume_caveats(
 /// The volume source field that refers to something that might not exist.
 fn unverifiable_field(source: &Value) -> Option<&'static str> {
     let text = |pointer: &str| source.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
-    let known = STANDARD_HOST_PATHS.iter().find(|(kind, _)| *kind == text("/hostPath/type"));
+    let standard = STANDARD_HOST_PATHS.iter().find(|(kind, _)| *kind == text("/hostPath/type"));
     let path = text("/hostPath/path");
     let missing = ["Directory", "File", "Socket", "CharDevice", "BlockDevice"]
         .contains(&text("/hostPath/type"))
-        && !known
+        && !standard
             .is_some_and(|(_, paths)| paths.contains(&path.trim_end_matches('/')) || path == "/");
     let mut all = EXTERNAL_SOURCES.into_iter().chain(DRIVER_SOURCES);
     let mut external = || all.find(|field| source.get(field).is_some());

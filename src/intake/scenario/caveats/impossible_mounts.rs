@@ -49,7 +49,7 @@ pub(super) const FILE_EXTENSIONS: &[&str] = &[
     ".yml",
 ];
 
-/// Where each pod finds the token of its account.
+/// The mount path of the ServiceAccount token.
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go
 /// `DefaultAPITokenMountPath`.
 const TOKEN_MOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -76,21 +76,21 @@ impl VolumeFiles<'_> {
     }
 
     fn path_kind(&self, path: &str) -> Option<FsEntryKind> {
-        let has = |key: &str| {
+        let has_key = |key: &str| {
             if let Object::ConfigMap(map) = self.source {
                 return map.data.get(key).or(map.binary_data.get(key)).is_some();
             }
             let Object::Secret(secret) = self.source else { return false };
             // Source: kubernetes/kubernetes:pkg/controller/serviceaccount/tokens_controller.go.
-            let is_made = secret.kind == "kubernetes.io/service-account-token"
+            let is_generated = secret.kind == "kubernetes.io/service-account-token"
                 && ["ca.crt", "namespace", "token"].contains(&key);
-            is_made || secret.data.get(key).or(secret.string_data.get(key)).is_some()
+            is_generated || secret.data.get(key).or(secret.string_data.get(key)).is_some()
         };
         if self.items.is_empty() {
-            return has(path).then_some(FsEntryKind::File);
+            return has_key(path).then_some(FsEntryKind::File);
         }
-        let inside = format!("{path}/");
-        let is_folder = self.items.iter().any(|item| item.path.starts_with(inside.as_str()));
+        let prefix = format!("{path}/");
+        let is_folder = self.items.iter().any(|item| item.path.starts_with(prefix.as_str()));
         let is_file = self.items.iter().any(|item| item.path == path);
         if is_file { Some(FsEntryKind::File) } else { is_folder.then_some(FsEntryKind::Directory) }
     }
@@ -134,12 +134,12 @@ pub(super) fn is_below(path: &str, other: &str) -> bool {
 /// Whether a file is mounted over a directory of the image, or the reverse.
 fn conflicts_with_image(form: FsEntryKind, program: &Program, path: &str) -> bool {
     let is_in_image = program.files.iter().any(|entry| entry == path);
-    let known = program.directories.iter().chain(&program.files).map(String::as_str);
+    let image_paths = program.directories.iter().chain(&program.files).map(String::as_str);
     match form {
         FsEntryKind::Directory => {
             is_in_image || FILE_EXTENSIONS.iter().any(|end| path.ends_with(end))
         }
-        FsEntryKind::File => known
+        FsEntryKind::File => image_paths
             .chain(STANDARD_DIRS)
             .any(|entry| is_below(entry, path) || entry == path && !is_in_image),
     }

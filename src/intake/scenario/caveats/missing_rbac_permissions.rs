@@ -154,7 +154,7 @@ fn kubectl_requests(text: &str) -> Vec<(&'static [&'static str], Kind)> {
         let mut words = command.split_whitespace().skip_while(|word| !is_kubectl(word)).skip(1);
         let plain = |word: &&str| !word.starts_with('-');
         // Flags before it may have values: `-n shop`.
-        let verbs = words.find_map(|word| VERBS.iter().find(|(known, _)| *known == word))?.1;
+        let verbs = words.find_map(|word| VERBS.iter().find(|(command, _)| *command == word))?.1;
         let kind = words.filter(plain).find_map(|word| word.split(['/', ',']).next()?.parse().ok());
         Some((verbs, kind?))
     });
@@ -230,8 +230,8 @@ mod tests {
             ]))
             .is_empty()
         );
-        let (there, here) = (binding("elsewhere"), binding("default"));
-        let both = vec![&account, &pod, &role, &there, &here];
+        let (foreign, local) = (binding("elsewhere"), binding("default"));
+        let both = vec![&account, &pod, &role, &foreign, &local];
         assert!(
             wrong_namespace_caveats(&ObjectIndex::new(both)).is_empty(),
             "some rights are enough"

@@ -145,8 +145,8 @@ mod tests {
                 expected.into_iter().map(|index: usize| &pods[index]).collect();
             let typed = service.as_kind::<Service>().expect("a Service");
             assert_eq!(all.selected_by(typed), expected);
-            let has = |pod: &&Object| !all.services_selecting(pod).is_empty();
-            assert_eq!(pods.iter().filter(has).collect::<Vec<_>>(), expected);
+            let is_selected = |pod: &&Object| !all.services_selecting(pod).is_empty();
+            assert_eq!(pods.iter().filter(is_selected).collect::<Vec<_>>(), expected);
         }
     }
 }

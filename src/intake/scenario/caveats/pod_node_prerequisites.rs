@@ -64,7 +64,7 @@ pub(super) fn node_dependent_fields(
     spec: &PodSpec,
     objects: &ObjectIndex<'_>,
 ) -> Vec<(&'static str, CaveatKind)> {
-    let has = |kind: Kind, name: Option<&str>| {
+    let has_object = |kind: Kind, name: Option<&str>| {
         objects.of_kind(kind).any(|object| name.is_none_or(|name| object.meta().name == name))
     };
     let class = spec.rest.get("runtimeClassName").and_then(|name| name.as_str());
@@ -92,9 +92,9 @@ pub(super) fn node_dependent_fields(
             "spec.runtimeClassName",
             CaveatKind::Waits,
         ),
-        (devices && has(Kind::DaemonSet, None), "spec.resourceClaims", CaveatKind::Brings),
+        (devices && has_object(Kind::DaemonSet, None), "spec.resourceClaims", CaveatKind::Brings),
         (
-            drivers.into_iter().any(|name| has(Kind::CSIDriver, Some(name))),
+            drivers.into_iter().any(|name| has_object(Kind::CSIDriver, Some(name))),
             "spec.volumes[].csi",
             CaveatKind::Brings,
         ),

@@ -116,9 +116,9 @@ fn cert_manager_secrets(
         })
     };
     let is_self_contained = |issuer: &&&ManifestObject| {
-        let has =
+        let has_field =
             |field: &str| issuer.node.get("spec").is_some_and(|spec| spec.entry(field).is_some());
-        has("selfSigned") || has("ca")
+        has_field("selfSigned") || has_field("ca")
     };
     let key = |issuer: &&ManifestObject| {
         let meta = issuer.object.meta();
@@ -142,7 +142,7 @@ fn cert_manager_secrets(
     of_kind("Certificate").filter_map(secret).collect()
 }
 
-/// Whether the account of an object's pods may create objects of a kind in its namespace.
+/// Whether the pods' ServiceAccount may create `kind` in the object's namespace.
 pub(super) fn may_create(object: &Object, policy: &RbacPolicy, kind: Kind) -> bool {
     is_authorized(object, policy, ("create", kind), &object.meta().namespace)
 }
@@ -191,7 +191,8 @@ fn creates_secret(object: &Object, name: &str, itself: bool) -> bool {
         return false;
     }
     let later = spec.containers.iter().filter(|_| !itself);
-    let has = |word: &str, part: &str| word.split(['=', ' ', '\n']).any(|token| token == part);
+    let has_token =
+        |word: &str, part: &str| word.split(['=', ' ', '\n']).any(|token| token == part);
     let is_known = |word: &str| {
         SECRET_CREATING_COMMANDS
             .iter()
@@ -200,8 +201,8 @@ fn creates_secret(object: &Object, name: &str, itself: bool) -> bool {
     spec.init_containers.iter().chain(later).any(|container| {
         let words = || container.command.iter().chain(&container.args).map(Str::as_str);
         // A container that only mentions the name may just be reading the Secret.
-        let creates =
-            words().any(|word| has(word, "create")) && words().any(|word| has(word, name));
+        let creates = words().any(|word| has_token(word, "create"))
+            && words().any(|word| has_token(word, name));
         let names_secret =
             |var: &EnvVar| SECRET_NAME_VARIABLES.contains(&var.name.as_str()) && var.value == name;
         creates || words().any(is_known) || container.env.iter().any(names_secret)

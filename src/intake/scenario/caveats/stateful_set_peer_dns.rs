@@ -45,7 +45,7 @@ pub(super) fn peer_dns_caveat(
     Some(Caveat::new(object, &field, CaveatKind::Unready))
 }
 
-/// The host in a part of an address: `db-0.hl` of `//db-0.hl/x`, and none of the path `/data/db-0.hl`.
+/// Extracts the host: `//db-0.hl/x` gives `db-0.hl`, but the path `/data/db-0.hl` has none.
 fn extract_host(part: &str) -> &str {
     // `/dev/tcp/db-0.hl/80` is how Bash opens a connection.
     let rest = ["//", "/dev/tcp/"].iter().find_map(|start| part.strip_prefix(start));

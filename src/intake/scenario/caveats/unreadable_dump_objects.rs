@@ -37,13 +37,13 @@ pub(in crate::scenario) fn skipped_object_caveats(diagnostics: &Diagnostics) -> 
 }
 
 impl Caveat {
-    /// Whether it is about objects of a dump that could not be read.
+    /// Whether this caveat is about unreadable dump objects.
     #[doc(hidden)]
     pub fn is_left_out(&self) -> bool {
         self.skipped_count > 0
     }
 
-    /// The sentence of a caveat about objects of a dump that could not be read; `None` for any other.
+    /// The message for an unreadable-objects caveat; `None` for other caveats.
     #[doc(hidden)]
     pub fn skipped_objects_text(&self, lang: Lang) -> Option<String> {
         let count = self.skipped_count.to_string();

@@ -106,13 +106,13 @@ fn check_unique_names<'a>(
 pub(crate) fn check_cluster(cluster: &Cluster, check: &mut ScenarioChecker<'_>) {
     let version = &cluster.kubernetes;
     if version.value.parse::<KubernetesVersion>().is_err() {
-        let known: Vec<String> =
+        let versions: Vec<String> =
             KubernetesVersion::known().map(|version| version.to_string()).collect();
         let diagnostic =
             Diagnostic::error(&unknown_names::KUBERNETES_VERSION, check.location(version.span))
                 .arg("found", version.value.as_str())
-                .suggest(nearest(&version.value, known.iter().map(String::as_str)));
-        check.push(diagnostic.arg("known", known.join(", ")));
+                .suggest(nearest(&version.value, versions.iter().map(String::as_str)));
+        check.push(diagnostic.arg("known", versions.join(", ")));
     }
     check_member_counts(cluster, check);
     check_node_groups(&cluster.nodes, check);
@@ -249,8 +249,8 @@ fn check_traffic(traffic: &Traffic, check: &mut ScenarioChecker<'_>) {
     if let Some(from) = &traffic.from {
         check.target(from);
         // A NodePort client must be external.
-        let inside = matches!(from.value, FaultTarget::Node(_)) && traffic.via.is_none();
-        if !inside && from.value != FaultTarget::Outside {
+        let is_internal = matches!(from.value, FaultTarget::Node(_)) && traffic.via.is_none();
+        if !is_internal && from.value != FaultTarget::Outside {
             let diagnostic =
                 Diagnostic::error(&unknown_names::BAD_CLIENT_LOCATION, check.location(from.span));
             check.push(diagnostic.arg("target", from.value.to_string()));
@@ -314,11 +314,12 @@ fn check_capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut Scen
     let span = scenario.cluster.nodes.first().map_or(Span::default(), |group| group.name.span);
     for (resource, requested, available, unit) in rows {
         if requested > available {
-            let over = Diagnostic::warning(&contradictions::OVER_CAPACITY, check.location(span))
-                .arg("what", resource)
-                .arg("asked", format_amount(requested, unit, resource))
-                .arg("there", format_amount(available, unit, resource));
-            check.push(over);
+            let diagnostic =
+                Diagnostic::warning(&contradictions::OVER_CAPACITY, check.location(span))
+                    .arg("what", resource)
+                    .arg("asked", format_amount(requested, unit, resource))
+                    .arg("there", format_amount(available, unit, resource));
+            check.push(diagnostic);
         }
     }
 }

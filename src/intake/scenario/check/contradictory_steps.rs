@@ -45,12 +45,12 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
                 let runs = |old: &OpenFault| old.ends.is_none_or(|end| end > now);
                 if let Some(old) = active.get(&key).filter(|old| runs(old) && !key.1.is_empty()) {
                     let first = check.location(old.span);
-                    let again =
+                    let diagnostic =
                         Diagnostic::warning(&contradictions::ALREADY_BEGUN, check.location(span))
                             .arg("what", word)
                             .arg("whom", key.1.as_str())
                             .also(first, SecondaryLabel::FirstHere);
-                    check.push(again);
+                    check.push(diagnostic);
                 }
                 let ends = duration.map(|length| now.saturating_add(length.0.as_nanos()));
                 active.insert(key, OpenFault { span, ends });

@@ -139,8 +139,12 @@ impl ScenarioChecker<'_> {
 
     pub(in crate::scenario) fn check_etcd_property(&mut self, name: &Spanned<String>) {
         if Property::named(&name.value).is_none() {
-            let known = Property::ALL.iter().map(|property| property.name());
-            self.report_unknown_name(&codes::UNKNOWN_PROPERTY, (&name.value, name.span), known);
+            let candidates = Property::ALL.iter().map(|property| property.name());
+            self.report_unknown_name(
+                &codes::UNKNOWN_PROPERTY,
+                (&name.value, name.span),
+                candidates,
+            );
         }
     }
 

@@ -12,11 +12,11 @@ impl ScenarioChecker<'_> {
     /// Checks that some step saves the named snapshot.
     pub fn snapshot(&mut self, name: &Spanned<String>) {
         if !self.inventory.snapshots.contains(&name.value) {
-            let known = self.inventory.snapshots.iter().map(String::as_str);
+            let candidates = self.inventory.snapshots.iter().map(String::as_str);
             self.report_unknown_name(
                 &unknown_names::UNKNOWN_SNAPSHOT,
                 (&name.value, name.span),
-                known,
+                candidates,
             );
         }
     }
@@ -32,12 +32,12 @@ impl ScenarioChecker<'_> {
                 "" => kind.plural().to_owned(),
                 group => format!("{}.{group}", kind.plural()),
             };
-            let known: Vec<String> = Kind::ALL.into_iter().map(qualified).collect();
-            let known = known.iter().map(String::as_str);
+            let candidates: Vec<String> = Kind::ALL.into_iter().map(qualified).collect();
+            let candidates = candidates.iter().map(String::as_str);
             self.report_unknown_name(
                 &unknown_names::UNKNOWN_RESOURCE,
                 (&resource.value, resource.span),
-                known,
+                candidates,
             );
         }
     }
@@ -45,11 +45,11 @@ impl ScenarioChecker<'_> {
     /// Checks that kubectl accepts `name` as a kind.
     pub fn kind(&mut self, name: &Spanned<String>) {
         if name.value.parse::<Kind>().is_err() {
-            let known = Kind::ALL.iter().map(|kind| kind.plural());
+            let candidates = Kind::ALL.iter().map(|kind| kind.plural());
             self.report_unknown_name(
                 &unknown_names::UNKNOWN_RESOURCE,
                 (&name.value, name.span),
-                known,
+                candidates,
             );
         }
     }

@@ -7,7 +7,7 @@ use crate::scenario::settings::{self, Conflict, EffectiveSetting, ScenarioSettin
 use crate::scenario::source::Span;
 use crate::texts::diagnostics::{SecondaryLabel, component_flags as texts};
 
-/// A bare `systemReserved.cpu` up to this number is more likely meant as cores than as thousandths.
+/// A unitless `systemReserved.cpu` up to this value probably means cores, not millicores.
 const CORES_MAX: u32 = 32;
 
 /// Whether the span is in the scenario file. `--set` values are checked by [`apply_set_options`].

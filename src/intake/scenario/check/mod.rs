@@ -110,11 +110,12 @@ impl ScenarioChecker<'_> {
             let empty = Diagnostic::error(&contradictions::WINDOW_EMPTY, self.location(end.span));
             self.push(empty.arg("from", from.value.to_string()).arg("end", end.value.to_string()));
         } else if moment > until.0.as_nanos() {
-            let over =
+            let diagnostic =
                 Diagnostic::warning(&contradictions::WINDOW_PAST_END, self.location(end.span))
                     .arg("until", until.to_string());
             self.push(
-                over.also_if(end_of_run, crate::texts::diagnostics::SecondaryLabel::UntilHere),
+                diagnostic
+                    .also_if(end_of_run, crate::texts::diagnostics::SecondaryLabel::UntilHere),
             );
         }
     }

@@ -51,7 +51,7 @@ pub(crate) struct NameInventory {
     pub(crate) from_dump: bool,
     /// Whether this is a running cluster, where all object names are known.
     pub(crate) live: bool,
-    /// The words of `kubectl` and `request` steps, which may create objects of these names.
+    /// Arguments of `kubectl` and `request` steps, which may name objects that they create.
     pub(crate) mentioned: OrderedSet<String>,
 }
 

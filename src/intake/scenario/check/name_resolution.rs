@@ -36,12 +36,12 @@ impl ScenarioChecker<'_> {
         &mut self,
         code: &'static CodeText,
         word: (&str, Span),
-        known: impl IntoIterator<Item = &'a str>,
+        candidates: impl IntoIterator<Item = &'a str>,
     ) {
-        let known: Vec<&str> = known.into_iter().collect();
-        let mut suggestions = nearest(word.0, known.iter().copied());
-        if suggestions.is_empty() && known.len() <= 4 {
-            suggestions = known.iter().map(|name| (*name).to_owned()).collect();
+        let candidates: Vec<&str> = candidates.into_iter().collect();
+        let mut suggestions = nearest(word.0, candidates.iter().copied());
+        if suggestions.is_empty() && candidates.len() <= 4 {
+            suggestions = candidates.iter().map(|name| (*name).to_owned()).collect();
         }
         let diagnostic =
             Diagnostic::error(code, self.location(word.1)).arg("name", word.0).suggest(suggestions);
@@ -53,16 +53,24 @@ impl ScenarioChecker<'_> {
         let planes = self.inventory.control_plane_nodes();
         if !self.inventory.nodes.contains(&name.value) && !planes.contains(&name.value) {
             let planes = planes.iter().filter(|_| name.value.starts_with("cp"));
-            let known = self.inventory.nodes.iter().chain(planes).map(String::as_str);
-            self.report_unknown_name(&unknown_names::UNKNOWN_NODE, (&name.value, name.span), known);
+            let candidates = self.inventory.nodes.iter().chain(planes).map(String::as_str);
+            self.report_unknown_name(
+                &unknown_names::UNKNOWN_NODE,
+                (&name.value, name.span),
+                candidates,
+            );
         }
     }
 
     /// Checks that a zone exists.
     pub fn zone(&mut self, name: &Spanned<String>) {
         if !self.inventory.zones.contains(&name.value) {
-            let known = self.inventory.zones.iter().map(String::as_str);
-            self.report_unknown_name(&unknown_names::UNKNOWN_ZONE, (&name.value, name.span), known);
+            let candidates = self.inventory.zones.iter().map(String::as_str);
+            self.report_unknown_name(
+                &unknown_names::UNKNOWN_ZONE,
+                (&name.value, name.span),
+                candidates,
+            );
         }
     }
 
@@ -121,7 +129,7 @@ impl ScenarioChecker<'_> {
 
     /// Checks that the target has a disk.
     pub fn has_a_disk(&mut self, target: &Spanned<FaultTarget>) {
-        let has = matches!(
+        let has_disk = matches!(
             target.value,
             FaultTarget::Etcd(_)
                 | FaultTarget::Node(_)
@@ -129,7 +137,7 @@ impl ScenarioChecker<'_> {
                 | FaultTarget::Leader(_)
                 | FaultTarget::HostOf(_)
         );
-        if !has {
+        if !has_disk {
             let diagnostic =
                 Diagnostic::error(&contradictions::NO_DISK, self.location(target.span));
             self.push(diagnostic.arg("target", target.value.to_string()));
@@ -153,16 +161,16 @@ impl ScenarioChecker<'_> {
             return self.node(&Spanned { value: name.clone(), span: reference.span });
         }
         let key = (namespace.clone(), name.clone());
-        if self.inventory.objects.get(kind).is_some_and(|known| known.contains(&key))
+        if self.inventory.objects.get(kind).is_some_and(|keys| keys.contains(&key))
             || self.inventory.mentioned.contains(name)
         {
             return;
         }
         let word = kind.name().to_ascii_lowercase();
-        let known = self.inventory.names_of(*kind);
-        let mut suggestions = nearest(name, known.iter().map(String::as_str));
-        if suggestions.is_empty() && known.len() <= 4 {
-            suggestions = known;
+        let candidates = self.inventory.names_of(*kind);
+        let mut suggestions = nearest(name, candidates.iter().map(String::as_str));
+        if suggestions.is_empty() && candidates.len() <= 4 {
+            suggestions = candidates;
             suggestions.retain(|name| !name.starts_with("kube-system/"));
         }
         let code = if self.inventory.live {
@@ -183,12 +191,12 @@ impl ScenarioChecker<'_> {
     /// pkg/controller/certificates/rootcacertpublisher/publisher.go.
     fn is_built_in_object(&self, reference: &ObjectRef) -> bool {
         let ObjectRef { kind, namespace, name } = reference;
-        let known = self.inventory.objects.get(&Kind::Namespace);
+        let namespaces = self.inventory.objects.get(&Kind::Namespace);
         let exists = SYSTEM_NAMESPACES.contains(&namespace.as_str())
-            || known.is_some_and(|all| all.iter().any(|(_, known)| known == namespace));
+            || namespaces.is_some_and(|all| all.iter().any(|(_, existing)| existing == namespace));
         match (kind, name.as_str()) {
             (Kind::ServiceAccount, "default") | (Kind::ConfigMap, "kube-root-ca.crt") => exists,
-            (Kind::PriorityClass, name) => SYSTEM_CLASSES.iter().any(|(known, _)| *known == name),
+            (Kind::PriorityClass, name) => SYSTEM_CLASSES.iter().any(|(class, _)| *class == name),
             (Kind::StorageClass, name) => name == "standard",
             (kind, name) => {
                 let scope = if kind.is_namespaced() { namespace.as_str() } else { "" };
@@ -267,13 +275,13 @@ impl ScenarioChecker<'_> {
     pub fn container(&mut self, reference: &Spanned<ObjectRef>, container: &Spanned<String>) {
         let key =
             (reference.value.kind, reference.value.namespace.clone(), reference.value.name.clone());
-        let Some(known) = self.inventory.containers.get(&key) else { return };
-        if !known.contains(&container.value) {
-            let known = known.iter().map(String::as_str);
+        let Some(candidates) = self.inventory.containers.get(&key) else { return };
+        if !candidates.contains(&container.value) {
+            let candidates = candidates.iter().map(String::as_str);
             self.report_unknown_name(
                 &unknown_names::UNKNOWN_CONTAINER,
                 (&container.value, container.span),
-                known,
+                candidates,
             );
         }
     }
@@ -285,23 +293,23 @@ impl ScenarioChecker<'_> {
         let is_known =
             self.inventory.objects.get(&Kind::Service).is_some_and(|keys| keys.contains(&key));
         if !is_known && !self.inventory.mentioned.contains(service) {
-            let known = self.inventory.names_of(Kind::Service);
-            let known = known.iter().map(String::as_str);
+            let candidates = self.inventory.names_of(Kind::Service);
+            let candidates = candidates.iter().map(String::as_str);
             self.report_unknown_name(
                 &unknown_names::UNKNOWN_SERVICE,
                 (&name.value, name.span),
-                known,
+                candidates,
             );
         }
     }
 
     pub(super) fn check_port(&mut self, service: &Spanned<String>, port: &Spanned<u16>) {
         let (namespace, name) = split_service(&service.value);
-        let Some(known) = self.inventory.ports.get(&(namespace.to_owned(), name.to_owned())) else {
+        let Some(ports) = self.inventory.ports.get(&(namespace.to_owned(), name.to_owned())) else {
             return;
         };
-        if !known.contains(&i32::from(port.value)) {
-            let ports: Vec<String> = known.iter().map(ToString::to_string).collect();
+        if !ports.contains(&i32::from(port.value)) {
+            let ports: Vec<String> = ports.iter().map(ToString::to_string).collect();
             let diagnostic =
                 Diagnostic::error(&unknown_names::UNKNOWN_PORT, self.location(port.span))
                     .arg("service", service.value.as_str())
@@ -314,11 +322,11 @@ impl ScenarioChecker<'_> {
     /// Checks the name of a traffic client.
     pub fn traffic(&mut self, name: &Spanned<String>) {
         if !self.inventory.traffic.contains(&name.value) {
-            let known = self.inventory.traffic.iter().map(String::as_str);
+            let candidates = self.inventory.traffic.iter().map(String::as_str);
             self.report_unknown_name(
                 &unknown_names::UNKNOWN_TRAFFIC,
                 (&name.value, name.span),
-                known,
+                candidates,
             );
         }
     }
@@ -326,11 +334,11 @@ impl ScenarioChecker<'_> {
     /// Checks the name of a partition or slow link.
     pub fn fault_name(&mut self, name: &Spanned<String>) {
         if !self.inventory.faults.contains(&name.value) {
-            let known = self.inventory.faults.iter().map(String::as_str);
+            let candidates = self.inventory.faults.iter().map(String::as_str);
             self.report_unknown_name(
                 &unknown_names::UNKNOWN_FAULT,
                 (&name.value, name.span),
-                known,
+                candidates,
             );
         }
     }

@@ -6,7 +6,7 @@ use crate::api::Kind;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// The kinds that are ready, or count ready replicas.
+/// The kinds that report readiness or ready replicas.
 const READY_KINDS: &[Kind] = &[
     Kind::Pod,
     Kind::Node,

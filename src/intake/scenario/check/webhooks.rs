@@ -20,7 +20,7 @@ pub(crate) fn check_webhooks(
     manifests: &[&Manifest],
     check: &mut ScenarioChecker<'_>,
 ) {
-    let mut known = OrderedSet::new();
+    let mut registered = OrderedSet::new();
     let is_configured = |name: &str| cluster.webhooks.keys().any(|key| key.value == name);
     for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
         let names = webhook_names(&item.object);
@@ -32,11 +32,11 @@ pub(crate) fn check_webhooks(
             let diagnostic = Diagnostic::note(&texts::WEBHOOK_ASSUMED_TO_ALLOW, location);
             check.push(diagnostic.arg("names", unconfigured.join(", ")));
         }
-        known.extend(names);
+        registered.extend(names);
     }
     for (name, config) in &cluster.webhooks {
-        if !known.contains(&name.value) && !check.inventory.from_dump {
-            let suggestions = nearest(&name.value, known.iter().map(String::as_str));
+        if !registered.contains(&name.value) && !check.inventory.from_dump {
+            let suggestions = nearest(&name.value, registered.iter().map(String::as_str));
             let diagnostic =
                 Diagnostic::warning(&texts::UNKNOWN_WEBHOOK, check.location(name.span));
             check.push(diagnostic.arg("name", name.value.as_str()).suggest(suggestions));

@@ -29,7 +29,7 @@ impl NameInventory {
 /// Checks the `before_kubernetes` section, and that nothing in the scenario needs Kubernetes.
 pub(super) fn check_manual_deployment(scenario: &Scenario, check: &mut ScenarioChecker<'_>) {
     let Some(manual) = &scenario.before_kubernetes else { return };
-    let here = manual.span;
+    let section_span = manual.span;
     let manual = &manual.value;
     for run in &manual.containers {
         run.on.iter().for_each(|machine| check.node(machine));
@@ -42,8 +42,10 @@ pub(super) fn check_manual_deployment(scenario: &Scenario, check: &mut ScenarioC
     }
     let count = manual.count(check.inventory.nodes.len());
     if count == 0 || count > CONTAINERS_MAX {
-        let diagnostic =
-            Diagnostic::error(&contradictions::MANUAL_CONTAINER_COUNT, check.location(here));
+        let diagnostic = Diagnostic::error(
+            &contradictions::MANUAL_CONTAINER_COUNT,
+            check.location(section_span),
+        );
         let max = CONTAINERS_MAX.to_string();
         check.push(diagnostic.arg("count", count.to_string()).arg("most", max));
     } else {

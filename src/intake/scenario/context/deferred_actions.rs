@@ -82,8 +82,8 @@ impl FaultEnding {
             }
             FaultEnding::PowerOff(shutdown) => {
                 if cx.sim.now() < shutdown.deadline && !cx.world().lets_go(&shutdown.node) {
-                    let again = DeferredAction::End(description, FaultEnding::PowerOff(shutdown));
-                    return cx.deferred.push((SHUTDOWN_POLL_INTERVAL, again));
+                    let retry = DeferredAction::End(description, FaultEnding::PowerOff(shutdown));
+                    return cx.deferred.push((SHUTDOWN_POLL_INTERVAL, retry));
                 }
                 let PendingShutdown { node, slots, duration, .. } = shutdown;
                 cx.tell(description, format!("node(\"{node}\")"), &slots);

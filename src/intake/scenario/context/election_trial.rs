@@ -46,8 +46,8 @@ impl StepContext<'_> {
             }
             Some(_) | None => {}
         }
-        let again = FaultEnding::Member(MemberEnding::Trial(trial, victim));
-        self.deferred.push((interval, DeferredAction::End(&TRIAL_OVER, again)));
+        let next = FaultEnding::Member(MemberEnding::Trial(trial, victim));
+        self.deferred.push((interval, DeferredAction::End(&TRIAL_OVER, next)));
     }
 
     /// The leader and its term, if every running member follows it.

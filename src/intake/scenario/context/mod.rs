@@ -316,7 +316,7 @@ impl<'r> StepContext<'r> {
         description: &FaultDescription,
         (reference, pods): (&ObjectRef, Option<u32>),
         duration: Option<Duration>,
-        (on, off): (BehaviorChange, BehaviorChange),
+        (apply, revert): (BehaviorChange, BehaviorChange),
     ) {
         let pods = self.pods(reference, pods);
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
@@ -324,11 +324,11 @@ impl<'r> StepContext<'r> {
         for pod in pods {
             let Some(slot) = self.runtime_of(&pod.spec.node_name) else { continue };
             let fault = |change| RuntimeFault::Behave { pod: pod.metadata.key(), change };
-            self.misbehave(event, slot, fault(on));
+            self.misbehave(event, slot, fault(apply));
             self.ends(
                 duration,
                 &super::faults::heal::FAULT_ENDED,
-                FaultEnding::Runtime(slot, fault(off)),
+                FaultEnding::Runtime(slot, fault(revert)),
             );
         }
     }
@@ -338,13 +338,13 @@ impl<'r> StepContext<'r> {
         &mut self,
         description: &'static FaultDescription,
         (reference, pods): (&ObjectRef, Option<u32>),
-        (bytes, over): (u64, Span),
+        (bytes, duration): (u64, Span),
         fault: impl Fn(ObjectKey, u64) -> RuntimeFault,
     ) {
         let pods = self.pods(reference, pods);
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
         let event = self.tell_of_pods(description, reference.to_string(), keys);
-        let steps = over.as_nanos().div_ceil(GROWTH_INTERVAL.as_nanos()).max(1);
+        let steps = duration.as_nanos().div_ceil(GROWTH_INTERVAL.as_nanos()).max(1);
         for pod in pods {
             let Some(slot) = self.runtime_of(&pod.spec.node_name) else { continue };
             for step in 0..steps {
@@ -378,9 +378,9 @@ impl<'r> StepContext<'r> {
             slots.iter().for_each(|slot| self.stop_member(*slot));
         }
         let deadline = self.sim.now() + grace;
-        let off = PendingShutdown { node: node.to_owned(), slots, deadline, duration };
+        let revert = PendingShutdown { node: node.to_owned(), slots, deadline, duration };
         let wait = if grace.is_zero() { Span::ZERO } else { Span::millis(100) };
-        self.deferred.push((wait, DeferredAction::End(description, FaultEnding::PowerOff(off))));
+        self.deferred.push((wait, DeferredAction::End(description, FaultEnding::PowerOff(revert))));
     }
 
     /// Sets a client's request rate.

@@ -12,7 +12,7 @@ use crate::wire::node_machine_messages::AppModelOverrides;
 const NEVER: Span = Span::hours(24 * 365 * 50);
 /// A container that is still not ready after this time is assumed to be stuck.
 const STUCK_AFTER_NANOS: u64 = 120_000_000_000;
-/// How long a container runs that started and ended in the same second: too short to be seen as ready.
+/// The run time of a container that started and exited in the same second. Too short to become ready.
 const SHORTEST_RUN: Span = Span::millis(10);
 const IMAGE_PULL_ERRORS: [&str; 3] = ["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"];
 

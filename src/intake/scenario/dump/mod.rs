@@ -3,19 +3,19 @@
 //! A dump is recognized by its registered nodes, which manifests never have. Other files exported from an API
 //! server are part of the dump; all remaining files are manifests to apply.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `read_objects` `packed_tree` | a text is read object by object; each waits in a compact form |
-//! | `redact_secrets` | values of environments and Secrets are taken out before anybody can see them |
-//! | `shift_timestamps` | what has happened before lies before the run, in its order |
-//! | `nodes_to_machines` | nodes become machines |
+//! | `read_objects` `packed_tree` | streaming parsing and compact storage of objects |
+//! | `redact_secrets` | redacts environment values and Secrets |
+//! | `shift_timestamps` | shifts past timestamps to before the run, preserving their order |
+//! | `nodes_to_machines` | converts Nodes to machines |
 //! | `fill_missing_fields` | fields that old servers do not write, or that were stripped |
-//! | `inferred_container_behavior` | what the statuses tell of programs: crashes, work that ends |
+//! | `inferred_container_behavior` | infers crashes and run times from container statuses |
 //! | `usage_from_hpa` | CPU and memory that autoscalers have measured |
-//! | `placeholder_objects` | what the dump leaves out and its pods use |
-//! | `link_replica_sets` | the ReplicaSets of Deployments, where the dump leaves them out |
-//! | `syntax_tree_to_json` | trees become JSON |
-//! | `share_pod_parts` | pods share what is equal in them |
+//! | `placeholder_objects` | placeholders for referenced objects that the dump omits |
+//! | `link_replica_sets` | links reconstructed ReplicaSets to their Deployments |
+//! | `syntax_tree_to_json` | converts syntax trees to JSON |
+//! | `share_pod_parts` | deduplicates equal pod fields |
 //! | `missing_volumes` | volumes and storage classes that the dump omits |
 
 mod fill_missing_fields;
@@ -106,10 +106,10 @@ impl ClusterDump {
                 within.map_or(default.kubernetes.value, |minor| format!("1.{minor}"));
         }
         for (name, value) in &self.settings {
-            let same = |known: &str| {
-                settings::find(known).is_ok_and(|setting| setting.full_name() == *name)
+            let same = |existing: &str| {
+                settings::find(existing).is_ok_and(|setting| setting.full_name() == *name)
             };
-            if !cluster.settings.keys().any(|known| same(&known.value)) {
+            if !cluster.settings.keys().any(|existing| same(&existing.value)) {
                 let value = Spanned::bare(Scalar(value.clone()));
                 cluster.settings.insert(Spanned::bare(name.clone()), value);
             }
@@ -150,7 +150,7 @@ pub(crate) fn read_dump(
     progress: &dyn Fn(u64, u64),
 ) -> DumpImport {
     let (mut all, mut redacted_files, mut redacted) = (Vec::new(), Vec::new(), 0);
-    let (mut known, mut files_to_apply) = (OrderedSet::new(), Vec::new());
+    let (mut keys, mut files_to_apply) = (OrderedSet::new(), Vec::new());
     let size =
         |files: &SourceFiles, id: FileId| files.get(id).map_or(0, |file| file.text.len() as u64);
     // Reading and converting take about equally long.
@@ -162,7 +162,7 @@ pub(crate) fn read_dump(
         redacted += redaction.count;
         redacted_files.extend((redaction.count > 0).then_some(*id));
         let total = objects.len();
-        objects.retain(|object| known.insert((object.kind, object.key.clone())));
+        objects.retain(|object| keys.insert((object.kind, object.key.clone())));
         if total > 0 && objects.is_empty() {
             files_to_apply.push(*id);
         }
@@ -264,7 +264,7 @@ pub(crate) fn warn_without_kubelet(
     }
 }
 
-/// The first names, and how many more there are.
+/// Lists the first few names and counts the rest.
 pub(crate) fn format_name_list(names: &[String]) -> String {
     let first = names[..names.len().min(MAX_LISTED_NAMES)].join(", ");
     match names.len().checked_sub(MAX_LISTED_NAMES) {

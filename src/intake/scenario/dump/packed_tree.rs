@@ -26,7 +26,7 @@ pub(super) struct PackedTree {
     tokens: Vec<PackedToken>,
     /// All keys and strings, concatenated.
     texts: String,
-    /// Rare values: fractions and large numbers.
+    /// Floats and large integers, which are rare.
     others: Vec<Json>,
 }
 

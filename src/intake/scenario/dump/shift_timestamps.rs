@@ -64,7 +64,7 @@ impl Timestamps {
             items.iter().for_each(|item| self.search(key, item));
         } else if let Value::Map(entries) = &node.value {
             for entry in entries {
-                // A text under `uid` is a UID in the JSON, whatever it looks like.
+                // A `uid` value is never a timestamp, even if it looks like one.
                 let is_uid =
                     matches!((entry.key.as_bytes(), &entry.value.value), (b"uid", Value::Str(_)));
                 if !is_uid && !is_user_data(&entry.key) {

@@ -18,7 +18,7 @@ use crate::api::{
 };
 use crate::kernel::OrderedMap;
 
-/// Gives every autoscaler an average value for each of its resource metrics, and its pods their memory.
+/// Fills in each autoscaler's average resource usage and its pods' memory usage.
 pub(super) fn infer_usage(objects: &mut [Object], behaviors: &mut InferredBehaviors) {
     let scalable = objects.iter().filter(|object| object.replicas().is_some());
     let targets: OrderedMap<(Kind, ObjectKey), Object> =
@@ -62,7 +62,7 @@ pub(super) fn infer_usage(objects: &mut [Object], behaviors: &mut InferredBehavi
 /// A metric of CPU or memory.
 struct HpaResourceMetric<'a> {
     resource: &'a Str,
-    /// The one container that it measures, if it is not the whole pod.
+    /// `None` if the metric covers the whole pod.
     container_name: Option<&'a Str>,
     containers: Vec<&'a Container>,
     target: &'a MetricTarget,

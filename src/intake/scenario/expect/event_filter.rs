@@ -26,8 +26,8 @@ impl EventFilter {
         if let Some(reason) = &self.reason {
             check.reason(reason);
         }
-        if let Some(about) = &self.about {
-            check.object(about);
+        if let Some(object) = &self.about {
+            check.object(object);
         }
     }
 }

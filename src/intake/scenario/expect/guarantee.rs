@@ -94,11 +94,11 @@ impl Guarantee {
 impl ExpectationSpec for Guarantee {
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         if self.property().is_none() {
-            let known = Property::ALL.iter().map(|property| property.name());
+            let candidates = Property::ALL.iter().map(|property| property.name());
             check.report_unknown_name(
                 &UNKNOWN_GUARANTEE,
                 (&self.name.value, self.name.span),
-                known,
+                candidates,
             );
         }
         check.window(&self.from, self.until.as_ref().map(|until| (until, false)));

@@ -40,7 +40,7 @@ pub enum Predicate {
     Endpoints(EndpointsPredicate),
     /// There is exactly one leader, known to its peers or the API server.
     Leader(Election),
-    /// A machine has a taint.
+    /// A node has a taint.
     Tainted(Tainted),
     /// A node is cordoned (`spec.unschedulable`).
     Cordoned(Spanned<String>),
@@ -85,9 +85,10 @@ pub struct Holds {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EtcdState {
-    /// All members run, follow one leader, and have applied its whole log, with the same data.
+    /// All members are running, follow one leader, have applied its whole log and store the same data.
     Converged,
-    /// A write and a linearizable read of a load, sent since a fault last began or ended, have succeeded.
+    /// A load client completed a write and a linearizable read, both sent after the last fault began or
+    /// ended.
     Serving,
 }
 
@@ -208,7 +209,7 @@ pub struct EndpointsPredicate {
     pub exactly: Option<u64>,
 }
 
-/// A taint of a machine.
+/// A taint on a node.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Tainted {
     /// The node name.
@@ -300,8 +301,8 @@ impl Predicate {
             Predicate::RolledOut(args) => check.rolling(&args.of),
             Predicate::Exists(args) | Predicate::Encrypted(args) => check.object(&args.of),
             Predicate::Pods(pods) => {
-                if let Some(of) = &pods.of {
-                    check.check_pod_source(of);
+                if let Some(reference) = &pods.of {
+                    check.check_pod_source(reference);
                 }
                 if let Some(node) = &pods.on {
                     check.node(node);
@@ -323,7 +324,7 @@ impl Predicate {
             Predicate::Cordoned(node) => check.node(node),
             Predicate::Event(filter) => filter.check(check),
             Predicate::Audited(filter) => {
-                filter.of.iter().for_each(|of| check.object(of));
+                filter.of.iter().for_each(|reference| check.object(reference));
                 check.trail();
             }
             Predicate::Data(data) => check.pod_owner(&data.of),

@@ -70,8 +70,8 @@ impl StepAction for ContainerCrash {
         }
         if self.times > 1 {
             // Wait until the kubelet has noticed, so that the next crash hits the restarted container.
-            let again = ContainerCrash { times: self.times - 1, ..self.clone() };
-            cx.later(RETRY_INTERVAL * 3, Action::ContainerCrash(again));
+            let next = ContainerCrash { times: self.times - 1, ..self.clone() };
+            cx.later(RETRY_INTERVAL * 3, Action::ContainerCrash(next));
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! These are macros because each fault is a distinct public struct.
 //!
-//! Invariant: the order of the random draws is behavior, since it decides the storm of a seed.
+//! Invariant: the order of random draws must not change, since it determines each seed's storm.
 
 use crate::kernel::Stream;
 use crate::scenario::scalar_types::Size;

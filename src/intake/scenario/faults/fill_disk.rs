@@ -50,11 +50,14 @@ impl StepAction for FillDisk {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let over = self.over.map_or(Span::ZERO, |over| over.0);
+        let duration = self.over.map_or(Span::ZERO, |duration| duration.0);
         let volume = self.volume.as_deref().map(crate::api::Str::from);
-        cx.grows(&Self::TOLD[0], (&self.of.value, self.pods), (self.by.0, over), |pod, bytes| {
-            RuntimeFault::Fill { pod, volume: volume.clone(), bytes }
-        });
+        cx.grows(
+            &Self::TOLD[0],
+            (&self.of.value, self.pods),
+            (self.by.0, duration),
+            |pod, bytes| RuntimeFault::Fill { pod, volume: volume.clone(), bytes },
+        );
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

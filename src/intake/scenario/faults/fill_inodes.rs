@@ -46,11 +46,11 @@ impl StepAction for FillInodes {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let over = self.over.map_or(Span::ZERO, |over| over.0);
+        let duration = self.over.map_or(Span::ZERO, |duration| duration.0);
         cx.grows(
             &Self::TOLD[0],
             (&self.of.value, self.pods),
-            (u64::from(self.by), over),
+            (u64::from(self.by), duration),
             |pod, count| RuntimeFault::Behave { pod, change: BehaviorChange::MoreFiles(count) },
         );
     }

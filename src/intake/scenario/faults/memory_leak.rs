@@ -46,10 +46,13 @@ impl StepAction for MemoryLeak {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let over = self.over.map_or(Span::ZERO, |over| over.0);
-        cx.grows(&Self::TOLD[0], (&self.of.value, self.pods), (self.by.0, over), |pod, bytes| {
-            RuntimeFault::Behave { pod, change: BehaviorChange::MoreMemory(bytes) }
-        });
+        let duration = self.over.map_or(Span::ZERO, |duration| duration.0);
+        cx.grows(
+            &Self::TOLD[0],
+            (&self.of.value, self.pods),
+            (self.by.0, duration),
+            |pod, bytes| RuntimeFault::Behave { pod, change: BehaviorChange::MoreMemory(bytes) },
+        );
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

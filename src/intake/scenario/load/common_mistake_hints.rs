@@ -17,7 +17,7 @@ const FIELD_CORRECTIONS: [(&str, &str); 3] =
     [("availability_at_most", "lost_at_least"), ("that", "of"), ("of", "that")];
 
 impl ScenarioLoader<'_> {
-    /// The names that are not part of a Helm chart; each chart among them becomes an error.
+    /// Filters out Helm chart files and reports an error for each chart.
     pub(super) fn without_charts<'n>(&mut self, names: &[&'n str]) -> Vec<&'n str> {
         let mut charts = Vec::new();
         for name in names.iter().filter(|name| Path::new(name).ends_with("Chart.yaml")) {
@@ -52,17 +52,17 @@ pub(super) fn warn_crd_in_same_apply(
     manifests: &[Manifest],
     diagnostics: &mut Diagnostics,
 ) {
-    let has = |kinds: &[Kind], kind: Kind| kinds.iter().any(|other| is_same_version(*other, kind));
-    let (mut known, mut begin, mut unsent) = (defined_kinds(before.iter()), 0, Vec::new());
+    let includes =
+        |kinds: &[Kind], kind: Kind| kinds.iter().any(|other| is_same_version(*other, kind));
+    let (mut available, mut begin, mut unsent) = (defined_kinds(before.iter()), 0, Vec::new());
     for end in apply_boundaries(manifests).into_iter().chain([manifests.len()]) {
         let apply = manifests.get(begin..end).unwrap_or_default();
         let items = apply.iter().flat_map(|manifest| &manifest.objects);
         let added = defined_kinds(items.clone().map(|item| &item.object));
-        unsent
-            .extend(items.filter(|item| {
-                has(&added, item.object.kind()) && !has(&known, item.object.kind())
-            }));
-        known.extend(added);
+        unsent.extend(items.filter(|item| {
+            includes(&added, item.object.kind()) && !includes(&available, item.object.kind())
+        }));
+        available.extend(added);
         begin = end;
     }
     let Some(first) = unsent.first() else { return };
@@ -77,10 +77,11 @@ pub(super) fn warn_crd_in_same_apply(
 /// Emits one warning for all hand-written Nodes with a capacity, since they do not create machines.
 pub(super) fn warn_nodes_without_kubelet(manifests: &[Manifest], diagnostics: &mut Diagnostics) {
     let items = manifests.iter().flat_map(|manifest| &manifest.objects);
-    let has = |item: &ManifestObject, field: &str| item.node.at(&["status", field]).is_some();
+    let has_status =
+        |item: &ManifestObject, field: &str| item.node.at(&["status", field]).is_some();
     let nodes: Vec<_> = items
         .filter(|item| item.object.kind() == Kind::Node)
-        .filter(|item| has(item, "allocatable") || has(item, "capacity"))
+        .filter(|item| has_status(item, "allocatable") || has_status(item, "capacity"))
         .collect();
     let Some(first) = nodes.first() else { return };
     let names: Vec<String> = nodes.iter().map(|item| item.object.meta().name.to_string()).collect();
@@ -90,11 +91,11 @@ pub(super) fn warn_nodes_without_kubelet(manifests: &[Manifest], diagnostics: &m
 /// Warns if there are exported, scheduled, controller-owned pods but no Nodes.
 pub(super) fn warn_dump_without_nodes(manifests: &[Manifest], diagnostics: &mut Diagnostics) {
     let is_exported = |item: &&ManifestObject| {
-        let has = |path: &[&str]| item.node.at(path).is_some();
+        let has_field = |path: &[&str]| item.node.at(path).is_some();
         item.object.kind() == Kind::Pod
-            && has(&["metadata", "ownerReferences"])
-            && has(&["metadata", "uid"])
-            && has(&["spec", "nodeName"])
+            && has_field(&["metadata", "ownerReferences"])
+            && has_field(&["metadata", "uid"])
+            && has_field(&["spec", "nodeName"])
     };
     if let Some(pod) = manifests.iter().flat_map(|manifest| &manifest.objects).find(is_exported) {
         diagnostics.push(Diagnostic::warning(

@@ -90,8 +90,8 @@ impl ScenarioLoader<'_> {
 fn entry_diagnostic(problem: EntryErrorKind, location: SourceLocation) -> Diagnostic {
     let error = |code, name: &str| Diagnostic::error(code, location).arg("name", name);
     match problem {
-        EntryErrorKind::UnknownName(name, known) => {
-            error(&texts::UNKNOWN_NAME, &name).suggest(nearest(&name, known.iter().copied()))
+        EntryErrorKind::UnknownName(name, candidates) => {
+            error(&texts::UNKNOWN_NAME, &name).suggest(nearest(&name, candidates.iter().copied()))
         }
         EntryErrorKind::MissingField(name) => error(&texts::MISSING_FIELD, name),
         EntryErrorKind::BadVersions(range) => error(&texts::BAD_VERSIONS, &range),

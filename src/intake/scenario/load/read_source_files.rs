@@ -18,7 +18,7 @@ impl ScenarioLoader<'_> {
         self.cached_texts.remove(name).map_or_else(|| self.sources.read(name), Ok)
     }
 
-    /// Gets a manifest that the command line names. Like `kubectl`, it takes any file name.
+    /// Reads a manifest named on the command line. As in `kubectl`, any file name is accepted.
     pub(super) fn fetch_manifest_file(&mut self, name: &str) -> Option<FileId> {
         let text = self.fetch(name)?;
         let has_extension = load::is_manifest(name) == Some(true);

@@ -14,11 +14,9 @@ use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::yaml;
 use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 
-/// One kind of Kubernetes in one version.
+/// A Kubernetes kind and API version.
 pub(super) struct KindRow {
-    /// The name in `kind:`.
     pub(super) kind: &'static str,
-    /// The value of `apiVersion:`.
     pub(super) api_version: &'static str,
     pub(super) schema: &'static BuiltinType,
 }
@@ -88,7 +86,7 @@ pub(crate) fn kind_has_field(kind: Kind, path: &FieldPath) -> bool {
     !cx.found.iter().any(is_path_error)
 }
 
-/// Is this an API group that Kubernetes itself has? Others belong to custom resources.
+/// Whether the API group is built in rather than custom.
 pub(super) fn is_builtin_group(api_version: &str) -> bool {
     let group = api_version.split_once('/').map_or("", |(group, _)| group);
     let old = ["", "extensions", "apps", "batch", "autoscaling", "policy"];

@@ -79,8 +79,8 @@ fn detect_foreign_markup(
     })
 }
 
-/// Reads the text again without its lookalikes: errors that vanish were caused by them. So a
-/// no-break space in a description is never blamed for a typing error elsewhere.
+/// Reparses the text without lookalike characters and attributes only the errors that disappear to them, so
+/// harmless lookalikes are not reported.
 fn detect_lookalikes(
     file: &SourceFile,
     part: SourceLocation,
@@ -110,7 +110,7 @@ fn detect_lookalikes(
     }
     if causes.is_empty() {
         let (at, ch) = replaced.min_by_key(|(at, _)| line(*at).abs_diff(first))?;
-        // Errors vanish, too, where the repair has broken the syntax.
+        // Errors also disappear if the replacement breaks the syntax.
         let broke = after.difference(&before).any(|(code, _)| code.starts_with("P01"));
         if broke {
             return None;

@@ -27,7 +27,7 @@ pub(crate) fn check_together(manifests: &[&Manifest], diagnostics: &mut Diagnost
     }
 }
 
-/// Two objects of one kind and name: kubectl applies the second over the first.
+/// Reports objects with the same kind and name, since the second overwrites the first.
 fn check_duplicates(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
     let mut first: OrderedMap<(Kind, String), SourceLocation> = OrderedMap::new();
     for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
@@ -141,7 +141,7 @@ impl<'a> PodsByLabel<'a> {
         PodsByLabel(index)
     }
 
-    /// Whether the Service has a selector, and it selects none of them.
+    /// Whether the Service has a selector that matches no pod.
     fn has_no_match(&self, service: &'a Service) -> bool {
         let namespace = service.metadata.namespace.as_str();
         let with_label = service.spec.selector.iter().map(|(key, value)| {
@@ -152,7 +152,7 @@ impl<'a> PodsByLabel<'a> {
     }
 }
 
-/// `Deployment/web`; with its group where Kubernetes has no such kind: `Deployment.extensions/web`.
+/// Formats `Deployment/web`, adding the group for unknown kinds: `Deployment.extensions/web`.
 fn format_reference(target: &CrossVersionObjectReference) -> String {
     let (kind, name) = (target.kind.name(), &target.name);
     match target.kind.group() {

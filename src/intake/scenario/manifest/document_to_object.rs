@@ -160,10 +160,12 @@ impl DocumentReader<'_> {
                 continue;
             };
             if node.text().is_none() {
-                let wrong = Diagnostic::error(&schema_mismatch::WRONG_TYPE, self.location(node));
-                let wrong =
-                    wrong.arg("path", field).arg("expected", schema_mismatch::ValueTypeName::Text);
-                self.diagnostics.push(wrong.arg("found", node.type_word()));
+                let diagnostic =
+                    Diagnostic::error(&schema_mismatch::WRONG_TYPE, self.location(node));
+                let diagnostic = diagnostic
+                    .arg("path", field)
+                    .arg("expected", schema_mismatch::ValueTypeName::Text);
+                self.diagnostics.push(diagnostic.arg("found", node.type_word()));
             }
         }
         let (kind, kind_node) = (kind.and_then(SyntaxNode::text)?, kind?);
@@ -172,12 +174,13 @@ impl DocumentReader<'_> {
             return Some(row);
         }
         if let (Some(row), Some(node)) = (accepted_kinds::find(kind, None), version) {
-            let wrong = Diagnostic::error(&schema_mismatch::WRONG_API_VERSION, self.location(node))
-                .arg("kind", kind)
-                .arg("found", version_text.unwrap_or_default())
-                .arg("expected", row.api_version)
-                .suggest([row.api_version.to_owned()]);
-            self.diagnostics.push(wrong);
+            let diagnostic =
+                Diagnostic::error(&schema_mismatch::WRONG_API_VERSION, self.location(node))
+                    .arg("kind", kind)
+                    .arg("found", version_text.unwrap_or_default())
+                    .arg("expected", row.api_version)
+                    .suggest([row.api_version.to_owned()]);
+            self.diagnostics.push(diagnostic);
             return Some(row);
         }
         let suggestions = nearest(kind, accepted_kinds::all().iter().map(|row| row.kind));
@@ -303,7 +306,7 @@ fn list_item(list: &SyntaxNode, item: &SyntaxNode) -> SyntaxNode {
             if entry.key == "kind" {
                 entry.value.value = Value::Str(kind.to_owned());
             }
-            entries.retain(|known| known.key != entry.key);
+            entries.retain(|existing| existing.key != entry.key);
             entries.push(entry);
         }
     }

@@ -47,7 +47,7 @@ const SIMULATED_UNTYPED_FIELDS: &[&str] = &[
     "spec.trafficDistribution",
 ];
 
-/// The fields of one file that Kubernetes knows and Prova does not simulate.
+/// A file's valid but unsimulated fields.
 #[derive(Default)]
 pub(super) struct IgnoredFields {
     paths: Vec<String>,
@@ -260,7 +260,7 @@ fn remove_server_fields(kind: Kind, json: &mut Json) {
     }
 }
 
-/// `autoscaling/v1` knows one number, `targetCPUUtilizationPercentage`; v2 has a list of metrics.
+/// Converts the `targetCPUUtilizationPercentage` of `autoscaling/v1` to a v2 metrics list.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/autoscaling/v1/conversion.go
 pub(crate) fn convert_autoscaling_v1(json: &mut Json) {

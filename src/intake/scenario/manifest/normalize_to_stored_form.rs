@@ -1,6 +1,6 @@
 //! Normalizes a manifest to the form in which the API server stores it.
 //!
-//! Most fields of Kubernetes' own types cannot tell an empty value from one that is not there.
+//! Most fields of built-in types do not distinguish empty from unset.
 
 use super::schema_check::BuiltinType;
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
@@ -55,7 +55,7 @@ pub(super) fn normalize_metadata(root: &mut SyntaxNode, is_namespaced: bool) {
         if field.key == "labels" {
             pairs.retain(|label| !is_null(label));
         } else if field.key == "annotations" {
-            // kubectl reads the annotations as texts, to add its own.
+            // kubectl decodes annotations as strings before adding its own.
             let nulls = pairs.iter_mut().filter(|annotation| is_null(annotation));
             nulls.for_each(|annotation| annotation.value.value = Value::Str(String::new()));
         }
@@ -149,7 +149,7 @@ mod tests {
     use crate::scenario::diagnostic::Diagnostics;
     use crate::scenario::source::SourceFiles;
 
-    /// The objects of a text, if nothing is wrong with it.
+    /// Returns `None` if the manifest has errors.
     fn read(text: &str) -> Option<Vec<Object>> {
         let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
         let id = files.add("a.yaml", text.to_owned());

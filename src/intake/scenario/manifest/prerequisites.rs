@@ -55,9 +55,9 @@ impl CustomKinds {
         let mut reported: Vec<Kind> = Vec::new();
         for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
             let kind = item.object.kind();
-            let known = self.find(kind).is_some()
+            let is_defined = self.find(kind).is_some()
                 || reported.iter().any(|other| is_same_version(*other, kind));
-            if known || !matches!(kind, Kind::Custom(_)) {
+            if is_defined || !matches!(kind, Kind::Custom(_)) {
                 continue;
             }
             reported.push(kind);
@@ -76,17 +76,18 @@ impl CustomKinds {
 /// together.
 pub(crate) fn apply_boundaries(manifests: &[Manifest]) -> Vec<usize> {
     let (mut begins, mut index) = (Vec::new(), 0);
-    let (mut known, mut rules) = (CustomKinds::default(), Vec::new());
+    let (mut custom_kinds, mut rules) = (CustomKinds::default(), Vec::new());
     for argument in manifests.chunk_by(|first, other| first.argument == other.argument) {
         let objects = || argument.iter().flat_map(|manifest| &manifest.objects);
         let waits = |kind: Kind| {
-            known.find(kind).is_some() || rules.iter().any(|rules| rules_match_create(rules, kind))
+            custom_kinds.find(kind).is_some()
+                || rules.iter().any(|rules| rules_match_create(rules, kind))
         };
         if objects().any(|item| waits(item.object.kind())) {
             begins.push(index);
-            (known, rules) = (CustomKinds::default(), Vec::new());
+            (custom_kinds, rules) = (CustomKinds::default(), Vec::new());
         }
-        known.0.extend(CustomKinds::from_manifests(argument).0);
+        custom_kinds.0.extend(CustomKinds::from_manifests(argument).0);
         rules.extend(objects().flat_map(|item| webhook_rules(&item.object)));
         index += argument.len();
     }
@@ -110,15 +111,16 @@ pub(crate) fn rules_match_create(rules: &Value, kind: Kind) -> bool {
     if kind.group() == Kind::ValidatingWebhookConfiguration.group() {
         return false;
     }
-    let has = |rule: &Value, field: &str, word: &str| {
+    let includes = |rule: &Value, field: &str, word: &str| {
         let mut words = rule[field].as_array().into_iter().flatten().filter_map(Value::as_str);
         words.any(|value| value == "*" || value == word || value == "*/*")
     };
     let matches = |rule: &Value| {
-        has(rule, "apiGroups", kind.group()) && has(rule, "resources", kind.facts().plural)
+        includes(rule, "apiGroups", kind.group())
+            && includes(rule, "resources", kind.facts().plural)
     };
     let mut rules = rules.as_array().into_iter().flatten();
-    rules.any(|rule| has(rule, "operations", "CREATE") && matches(rule))
+    rules.any(|rule| includes(rule, "operations", "CREATE") && matches(rule))
 }
 
 fn served_kinds(object: &Object) -> Vec<Kind> {

@@ -1,5 +1,5 @@
-//! Finds the entry point of external clients to a Service that is not exposed itself: an Ingress or
-//! a Gateway API route, and its controller.
+//! Finds the Ingress or Gateway API route, and its controller, through which external clients reach an
+//! unexposed Service.
 
 use crate::api::ingress::{IngressRules, PathRule};
 use crate::api::{Kind, Object, ObjectKey, Service};
@@ -7,7 +7,7 @@ use crate::scenario::check::split_service;
 use crate::scenario::manifest::selects;
 use crate::scenario::schema::Traffic;
 use crate::scenario::target::FaultTarget;
-use crate::wire::gateway_routing_table::{Course, GatewayProgram, GatewayTable};
+use crate::wire::gateway_routing_table::{GatewayProgram, GatewayTable, RouteDecision};
 use crate::wire::ingress_routing_table::{IngressTable, Url, controller_for_image};
 
 use super::Plan;
@@ -100,7 +100,9 @@ fn find_via_gateway(
         .find_map(|((route, rule, index), (service, program))| {
             let host = table.hosts(program, route).into_iter().next()?;
             let url = example_url(&host, rule.path())?;
-            let Course::To(matched, _) = table.lead(program, &url, |_| index)? else { return None };
+            let RouteDecision::To(matched, _) = table.lead(program, &url, |_| index)? else {
+                return None;
+            };
             is_called(&matched.service)
                 .then(|| ExternalEntryPoint { service: service.clone(), url })
         })

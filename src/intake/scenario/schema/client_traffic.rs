@@ -1,4 +1,4 @@
-//! Clients that call Services, and how often.
+//! The schema of client traffic and request rates.
 
 use serde::Deserialize;
 
@@ -14,7 +14,7 @@ use crate::wire::traffic_client_messages::RateCurve;
 pub struct Traffic {
     /// The name used in the narration and in expectations.
     pub name: Spanned<String>,
-    /// The Service they call: `frontend` or `shop/frontend`.
+    /// The target Service: `frontend` or `shop/frontend`.
     pub service: Spanned<String>,
     /// The URL to request, such as `http://shop.example/cart`. `service` is then an Ingress or Gateway API
     /// controller, which routes the request. Default: none; an unexposed Service is reached through its
@@ -25,7 +25,7 @@ pub struct Traffic {
     /// Default: none.
     #[serde(default)]
     pub headers: OrderedMap<String, String>,
-    /// The port of the Service. Default: its first.
+    /// The Service port. Default: the first port.
     #[serde(default)]
     pub port: Option<Spanned<u16>>,
     /// The clients' location: `outside` or `node("n1")`. Default: outside for a `NodePort` or `LoadBalancer`
@@ -97,7 +97,7 @@ pub struct Cycle {
     pub points: Vec<Spanned<RatePoint>>,
 }
 
-/// A straight line between two rates.
+/// A linear change between two rates.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Ramp {
     /// The rate at the beginning.

@@ -1,4 +1,4 @@
-//! Manifests in a scenario: files, texts, and many copies of either.
+//! Manifest sources: files, inline text and templated copies.
 
 use serde::Deserialize;
 
@@ -49,12 +49,12 @@ impl<'de> Deserialize<'de> for Dump {
     }
 }
 
-/// One manifest, copied for every combination of some numbers.
+/// A manifest template, copied for every combination of placeholder values.
 ///
 /// A placeholder such as `{ns}` is replaced by each number from 1 to the value of `ns`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Many {
-    /// The manifest; not itself a `many`.
+    /// The template. Cannot be another `many`.
     pub manifest: Box<Spanned<ManifestSource>>,
     /// The count for each placeholder. At most 100,000 copies in total.
     pub numbers: OrderedMap<Spanned<String>, Spanned<u32>>,

@@ -36,7 +36,7 @@ pub struct ManualContainers {
     pub name: Spanned<String>,
     /// The container image.
     pub image: String,
-    /// The machines they are on. Default: one copy on every machine.
+    /// The machines to run on. Default: all machines.
     #[serde(default)]
     pub on: Vec<Spanned<String>>,
     /// The number of copies per machine. Default: 1.

@@ -1,4 +1,4 @@
-//! Combinations of settings with which a real component does not start, or in which one has no effect.
+//! Detects combinations of settings that a real component rejects at startup or ignores.
 
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;

@@ -12,7 +12,7 @@ use super::upstream_flag_list::{self, KUBERNETES};
 use super::value_conversion::{SettingUnit, unit};
 use super::{ALL, SettingInfo, names_match, settings_named, split_component};
 
-/// A flag of the kubelet whose items are the keys of one field of its configuration.
+/// A kubelet flag that sets the keys of a map in its configuration.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct MapFlag {
     pub(super) flag: &'static str,
@@ -180,16 +180,16 @@ fn expand_feature_gate(
     if !all.is_empty() {
         return Ok(all);
     }
-    let known = || {
+    let candidates = || {
         upstream_flag_list::names(SettingOrigin::FeatureGate)
             .chain(simulated().map(|setting| setting.flag))
     };
-    if known().any(|gate| names_match(gate, name)) {
+    if candidates().any(|gate| names_match(gate, name)) {
         let refused =
             not_simulated(name, SettingOrigin::FeatureGate, component.unwrap_or(KUBERNETES));
         return Err(refused.suggest(everywhere().map(SettingInfo::full_name)));
     }
-    Err(unknown_item_error(name, SettingOrigin::FeatureGate).suggest(nearest(name, known())))
+    Err(unknown_item_error(name, SettingOrigin::FeatureGate).suggest(nearest(name, candidates())))
 }
 
 fn unknown_item_error(name: &str, origin: SettingOrigin) -> Diagnostic {

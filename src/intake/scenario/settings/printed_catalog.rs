@@ -61,7 +61,7 @@ pub fn names(setting: &SettingInfo) -> Vec<&'static str> {
     names
 }
 
-/// The default with its unit, where the engine keeps a bare number.
+/// The default value, with a unit added if the engine stores a plain number.
 pub fn display_default(setting: &SettingInfo) -> String {
     match (unit(setting), setting.default.parse::<i64>()) {
         (SettingUnit::Percent, Ok(percent)) => format!("{percent}%"),

@@ -93,7 +93,7 @@ pub(super) fn resolve_single(name: &str, value: &str) -> Result<Assignment, Diag
     Ok(Assignment { setting, value: value.to_owned(), rank: SettingPrecedence::Named })
 }
 
-/// The diagnostic for a name that no setting has: a real one that is not simulated, or a mistake.
+/// The diagnostic for an unknown or unsimulated setting.
 fn unknown_setting_error(name: &str, suggestions: Vec<String>) -> Diagnostic {
     let flag = split_component(name).1;
     let real = upstream_flag_list::not_simulated(name);

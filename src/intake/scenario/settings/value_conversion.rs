@@ -21,7 +21,7 @@ pub(super) enum SettingUnit {
     /// An eviction threshold that the engine keeps in bytes.
     Threshold,
     Bytes,
-    /// CPU, which the engine keeps in thousandths.
+    /// CPU, stored in millicores.
     Cpu,
     /// Requests per second: a float, and no limit when it is negative.
     Qps,
@@ -78,7 +78,7 @@ pub(super) fn translate(setting: &SettingInfo, text: &str) -> Option<String> {
     }
 }
 
-/// Values that have a meaning of their own for one flag.
+/// Converts flag-specific special values.
 ///
 /// Source: `--help` of the components; etcd-io/etcd:server/storage/quota.go, server/etcdserver/server.go
 /// `start`; kubernetes/apimachinery:pkg/util/net/port_range.go.
@@ -152,7 +152,7 @@ pub(super) fn expected_format(setting: &SettingInfo, by_engine: &'static str) ->
     form.text(Lang::En)
 }
 
-/// Whether the real component takes a value that the engine cannot hold.
+/// Whether the real component accepts a value that the engine does not support.
 pub(super) fn is_valid_upstream(setting: &SettingInfo, text: &str) -> bool {
     /// Source: kubernetes.io/docs/reference/networking/virtual-ips, IPVS proxy mode.
     const IPVS: [&str; 9] = ["wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sed", "nq", "mh"];

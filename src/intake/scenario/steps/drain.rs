@@ -20,7 +20,7 @@ pub use crate::aliases::scenario_steps_drain::*;
 pub struct DrainNode {
     /// The name of the node.
     pub node: Spanned<String>,
-    /// `--ignore-daemonsets`: pods of DaemonSets stay. Default: true; with false they stop the drain.
+    /// `--ignore-daemonsets`: skip DaemonSet pods. Default: true; otherwise they block the drain.
     #[serde(default = "default_true")]
     pub ignore_daemonsets: bool,
     /// `--force`: also delete pods that have no controller. Default: false; such pods block the drain.

@@ -24,7 +24,7 @@ pub struct EtcdLoad {
     /// How many clients send requests. Default: 6.
     #[serde(default)]
     pub clients: Option<Spanned<u32>>,
-    /// Operations per second of all clients together. Default: 20.
+    /// Total operations per second across all clients. Default: 20.
     #[serde(default)]
     pub rate: Option<Spanned<Rps>>,
     /// The number of keys that the clients share. Default: 8.

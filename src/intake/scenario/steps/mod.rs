@@ -1,6 +1,6 @@
 //! The steps that a scenario performs on a cluster: one file each. Faults are steps too.
 //!
-//! To add one, write its file, name the file below, and add a line to the list.
+//! To add one, write its file, declare the module below, and add it to the list.
 
 pub mod apply;
 pub mod authorization_webhook;
@@ -81,7 +81,7 @@ macro_rules! actions {
 
             /// The random generator of every fault.
             pub const FAULTS: &[FaultGenerator] =
-                &[$(|chance, on| <$fault_type>::draw(chance, on).map(Action::$fault)),+];
+                &[$(|rng, targets| <$fault_type>::draw(rng, targets).map(Action::$fault)),+];
 
             /// The action's scenario keyword.
             pub fn word(&self) -> &'static str {
@@ -141,18 +141,18 @@ macro_rules! actions {
             }
 
             /// Executes the action on a running cluster.
-            pub(crate) fn carry_out(&self, hands: &mut StepContext<'_>) {
+            pub(crate) fn carry_out(&self, cx: &mut StepContext<'_>) {
                 match self {
-                    $(Action::$fault(act) => act.carry_out(hands),)+
-                    $(Action::$step(act) => act.carry_out(hands),)+
+                    $(Action::$fault(act) => act.carry_out(cx),)+
+                    $(Action::$step(act) => act.carry_out(cx),)+
                 }
             }
 
             /// Simpler variants of a fault, for shrinking. Empty for other actions.
             pub fn simpler(&self) -> Vec<Action> {
                 match self {
-                    $(Action::$fault(it) => {
-                        it.simpler().into_iter().map(Action::$fault).collect()
+                    $(Action::$fault(fault) => {
+                        fault.simpler().into_iter().map(Action::$fault).collect()
                     })+
                     $(Action::$step(_) => Vec::new(),)+
                 }

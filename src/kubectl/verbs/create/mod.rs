@@ -78,7 +78,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     })
 }
 
-/// The only operand before `--`.
+/// Returns the NAME operand, which must be the only one before `--`.
 fn name_operand(args: &KubectlArgs) -> Result<&str> {
     match args.split_at_dash().0 {
         [name] => Ok(name),

@@ -11,7 +11,7 @@ use crate::observe::CommittedState;
 
 use super::{MissingReference, UnhealthyReason};
 
-/// A port of this name means an action that an annotation describes, and no Service.
+/// This port name refers to an action defined in an annotation, not to a Service.
 /// Source: kubernetes-sigs/aws-load-balancer-controller:docs/guide/ingress/annotations.md, `actions`.
 const ANNOTATION_PORT: &str = "use-annotation";
 

@@ -1,4 +1,5 @@
-//! The baseline of a run that begins with a dump: what was unhealthy then may stay so, but not get worse.
+//! The health baseline of a run started from a dump. Objects that were already unhealthy are exempt unless
+//! they get worse.
 
 use crate::api::{Kind, Object, Pod, Resource as _, Uid};
 use crate::cluster::InitialSnapshot;
@@ -48,7 +49,7 @@ fn shortfall(
     (model, unresponsive): (&CommittedState, &OrderedSet<Uid>),
 ) -> Option<UnhealthyReason> {
     let object = model.get(id.0, &id.1).filter(|object| !object.meta().is_terminating())?;
-    let wanted = object
+    let desired = object
         .progress()
         .map(|progress| progress.wanted)
         .or_else(|| object.replicas())?
@@ -56,14 +57,14 @@ fn shortfall(
     let pods = model.pods_of(id.0, &id.1).into_iter();
     let working = pods.filter(|pod| is_serving(pod) && !unresponsive.contains(&pod.metadata.uid));
     let ready = i32::try_from(working.count()).unwrap_or(i32::MAX);
-    (ready < wanted).then_some(UnhealthyReason::TooFew { ready, wanted })
+    (ready < desired).then_some(UnhealthyReason::TooFew { ready, wanted: desired })
 }
 
 fn is_serving(pod: &Pod) -> bool {
     pod.is_ready() && !pod.metadata.is_terminating()
 }
 
-/// How many working pods each controller had, also through its ReplicaSets.
+/// Counts each controller's working pods, including those of its ReplicaSets.
 fn working_pods(snapshot: &InitialSnapshot) -> OrderedMap<Uid, i32> {
     let dead: OrderedSet<_> = snapshot.silent().collect();
     let controller = |object: &Object| object.meta().controller().map(|owner| owner.uid);

@@ -11,7 +11,7 @@ use super::{ControlPlaneOutage, control_plane_outage};
 /// How a command failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CommandFailure {
-    /// kubectl or etcdctl answered with this error.
+    /// kubectl or etcdctl returned this error.
     Answer(String),
     /// A disk or file step, such as a restore, had no effect. The fact gives the reason.
     Step(FactId),
@@ -48,7 +48,7 @@ pub fn failed_commands(run: &Run) -> impl Iterator<Item = CommandFailure> {
             else {
                 return None;
             };
-            // A `request` step repeats what a client sent, and clients meet conflicts in normal operation.
+            // A `request` step replays a client request, and conflicts are normal for clients.
             if command.split(' ').nth(1).is_some_and(|path| path.starts_with("/api")) {
                 return None;
             }

@@ -1,4 +1,4 @@
-//! Indexes over the final state, so that no check walks all objects for each object.
+//! Indexes of the final state, which avoid quadratic scans in the health checks.
 
 use crate::api::{Event, Job, Labels, Object, PersistentVolume, Pod, Service, Str, Uid};
 use crate::controllers::prometheus_operator::operator_container;
@@ -87,7 +87,7 @@ fn index_by_label(model: &CommittedState) -> OrderedMap<NamespacedLabel<'_>, Vec
     labelled
 }
 
-/// The labels of the pods that an object is or creates.
+/// The labels of a pod, or of an object's pod template.
 fn pod_labels(object: &Object) -> Option<&Labels> {
     match object.as_kind::<Pod>() {
         Some(pod) => Some(&pod.metadata.labels),

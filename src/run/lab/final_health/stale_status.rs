@@ -1,4 +1,4 @@
-//! Finds what is down despite its status: the failure is not detected yet, or cannot be recorded.
+//! Finds failures that object statuses do not show, because they are not yet detected or cannot be recorded.
 
 use crate::api::pod::RestartPolicy;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
@@ -15,7 +15,7 @@ use super::UnhealthyReason;
 /// A control plane failure that can leave statuses stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ControlPlaneOutage {
-    /// Nothing is written: no API server reaches a leader of etcd, or etcd is full.
+    /// Writes fail because no API server can reach an etcd leader, or etcd is full.
     Writes,
     /// The controller manager has no leader.
     Controllers,
@@ -97,9 +97,10 @@ pub(super) fn check_unreconciled_workload(
     if json["status"]["observedGeneration"].as_i64() < json["metadata"]["generation"].as_i64() {
         return Some(UnhealthyReason::Unheeded);
     }
-    let wanted = object.progress().map(|progress| progress.wanted).or_else(|| object.replicas())?;
+    let desired =
+        object.progress().map(|progress| progress.wanted).or_else(|| object.replicas())?;
     let pods = model.pods_of(kind, &object.key());
     let ready = pods.iter().filter(|pod| pod.is_ready() && !pod.metadata.is_terminating()).count();
     let ready = i32::try_from(ready).unwrap_or(i32::MAX);
-    (ready < wanted).then_some(UnhealthyReason::TooFew { ready, wanted })
+    (ready < desired).then_some(UnhealthyReason::TooFew { ready, wanted: desired })
 }

@@ -37,7 +37,7 @@ pub(super) fn check_claim(
     let mut classes = model.of::<StorageClass>().map(|class| &class.metadata.name);
     let has_others = classes.any(|name| *name != DEFAULT_STORAGE_CLASS);
     let is_provisioned = class.is_some_and(|class| class.provisions());
-    // A free volume was most probably meant for the claim, and does not fit.
+    // An available volume was probably intended for this claim but does not match it.
     let has_candidate = index.has_free_volume || index.volume_classes.contains(&claim.class());
     let alone = !is_provisioned && !has_others && !has_candidate;
     Some(UnhealthyReason::Unbound { why: last_failure_message(claim, index), alone })

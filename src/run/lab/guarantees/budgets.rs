@@ -1,10 +1,10 @@
-//! The guarantee that evictions stay within a PodDisruptionBudget.
+//! Checks that evictions respect PodDisruptionBudgets.
 //!
 //! The API server grants an eviction by writing the pod into `status.disruptedPods`, and then deletes
 //! it. So every grant must leave enough healthy pods, and every evicted healthy pod needs a grant.
 //!
-//! A budget does not prevent involuntary disruptions. Those that the disruption controller has not
-//! reported yet are therefore not held against a grant.
+//! A budget does not prevent involuntary disruptions, so those that the disruption controller has not yet
+//! reported are ignored when checking a grant.
 //! Source: kubernetes.io/docs/concepts/workloads/pods/disruptions.
 
 use crate::api::well_known_constants::DISRUPTION_TARGET;
@@ -12,9 +12,9 @@ use crate::api::{IntOrString, Kind, ObjectKey, Pod, PodDisruptionBudget, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommittedState, ObjectChange};
 
-use super::{Breach, is_active, pod_of};
+use super::{GuaranteeViolation, is_active, pod_of};
 
-/// The reason of the condition that the Eviction API gives a pod.
+/// The condition reason that the Eviction API sets on a pod.
 const EVICTED: &str = "EvictionByEvictionAPI";
 
 #[derive(Clone, Debug, Default)]
@@ -26,7 +26,7 @@ pub(super) struct BudgetChecker {
 struct BudgetHistory {
     /// Healthy pods lost without a grant since the status was last accurate.
     unreported: i32,
-    /// The pods with a grant that is not used yet.
+    /// Pods whose eviction was granted but has not happened yet.
     granted: OrderedSet<Str>,
 }
 
@@ -35,9 +35,9 @@ impl BudgetChecker {
         &mut self,
         change: &ObjectChange,
         model: &CommittedState,
-    ) -> Option<Breach> {
+    ) -> Option<GuaranteeViolation> {
         if change.kind == Kind::Pod {
-            return self.pod_changed(change, model);
+            return self.on_pod_change(change, model);
         }
         if change.kind != Kind::PodDisruptionBudget {
             return None;
@@ -47,15 +47,15 @@ impl BudgetChecker {
             return None;
         };
         let old = change.old.as_ref()?.as_kind::<PodDisruptionBudget>()?;
-        self.budget_changed(old, new, model)
+        self.on_budget_change(old, new, model)
     }
 
-    fn budget_changed(
+    fn on_budget_change(
         &mut self,
         old: &PodDisruptionBudget,
         new: &PodDisruptionBudget,
         model: &CommittedState,
-    ) -> Option<Breach> {
+    ) -> Option<GuaranteeViolation> {
         let history = self.histories.entry(new.metadata.key()).or_default();
         let disrupted = &new.status.disrupted_pods;
         let pods = model.in_namespace(Kind::Pod, &new.metadata.namespace);
@@ -79,11 +79,15 @@ impl BudgetChecker {
         };
         (healthy + history.unreported < needed).then(|| {
             let values = format!("eviction {name}, healthy {healthy} < {needed}");
-            Breach::new(Kind::PodDisruptionBudget, &new.metadata.key(), values)
+            GuaranteeViolation::new(Kind::PodDisruptionBudget, &new.metadata.key(), values)
         })
     }
 
-    fn pod_changed(&mut self, change: &ObjectChange, model: &CommittedState) -> Option<Breach> {
+    fn on_pod_change(
+        &mut self,
+        change: &ObjectChange,
+        model: &CommittedState,
+    ) -> Option<GuaranteeViolation> {
         let old = pod_of(change.old.as_ref()).filter(|pod| is_healthy(pod))?;
         let new = pod_of(change.new.as_ref());
         if new.is_some_and(is_healthy) {
@@ -104,7 +108,7 @@ impl BudgetChecker {
                 history.unreported += i32::from(!budget.status.disrupted_pods.contains_key(name));
             } else if !history.granted.remove(name) {
                 let values = format!("eviction {name}, disruptedPods []");
-                found = Some(Breach::new(Kind::PodDisruptionBudget, &key, values));
+                found = Some(GuaranteeViolation::new(Kind::PodDisruptionBudget, &key, values));
             }
         }
         found

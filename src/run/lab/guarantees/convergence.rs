@@ -1,4 +1,4 @@
-//! The guarantees about a cluster that has settled: replicas and endpoints are right.
+//! Checks that replicas and endpoints have converged.
 
 use std::sync::Arc;
 
@@ -8,20 +8,23 @@ use crate::kernel::OrderedSet;
 
 use super::finalizers::has_user_finalizer;
 use super::running_pods::running_on;
-use super::{Breach, ClusterView, is_active};
+use super::{ClusterView, GuaranteeViolation, is_active};
 
 /// Finds the first node, pod or workload that has not converged, checking causes before effects.
-pub(super) fn check_replicas(view: ClusterView<'_>) -> Option<Breach> {
+pub(super) fn check_replicas(view: ClusterView<'_>) -> Option<GuaranteeViolation> {
     let kinds = [Kind::Deployment, Kind::ReplicaSet, Kind::StatefulSet, Kind::DaemonSet, Kind::Job];
     let mut workloads = kinds.into_iter().flat_map(|kind| view.model.all(kind));
     let of_node = |node: &Node| {
-        check_node(node, view).map(|values| Breach::new(Kind::Node, &node.metadata.key(), values))
+        check_node(node, view)
+            .map(|values| GuaranteeViolation::new(Kind::Node, &node.metadata.key(), values))
     };
     let of_pod = |pod: &Pod| {
-        check_pod(pod, view).map(|values| Breach::new(Kind::Pod, &pod.metadata.key(), values))
+        check_pod(pod, view)
+            .map(|values| GuaranteeViolation::new(Kind::Pod, &pod.metadata.key(), values))
     };
     let of_workload = |object: &Object| {
-        check_workload(object, view).map(|values| Breach::new(object.kind(), &object.key(), values))
+        check_workload(object, view)
+            .map(|values| GuaranteeViolation::new(object.kind(), &object.key(), values))
     };
     let found = view.model.of::<Node>().find_map(of_node);
     found
@@ -110,7 +113,7 @@ fn check_workload(object: &Object, view: ClusterView<'_>) -> Option<String> {
     Some(format!("pod/{}: image ≠ {image}", old.metadata.name))
 }
 
-/// An untainted node without a pod of a DaemonSet that selects all nodes.
+/// Finds an untainted node that lacks a pod of a cluster-wide DaemonSet.
 fn node_without_daemon<'r>(set: &Object, pods: &[&Pod], view: ClusterView<'r>) -> Option<&'r Str> {
     let spec = set.pod_spec()?;
     let selects_all = spec.node_selector.is_empty() && spec.affinity.is_none();
@@ -121,7 +124,7 @@ fn node_without_daemon<'r>(set: &Object, pods: &[&Pod], view: ClusterView<'r>) -
 }
 
 /// The first Service whose EndpointSlices, or whose rules on a node, differ from its ready pods.
-pub(super) fn check_endpoints(view: ClusterView<'_>) -> Option<Breach> {
+pub(super) fn check_endpoints(view: ClusterView<'_>) -> Option<GuaranteeViolation> {
     let mut services =
         view.model.of::<Service>().filter(|service| !service.spec.selector.is_empty());
     services.find_map(|service| {
@@ -133,7 +136,7 @@ pub(super) fn check_endpoints(view: ClusterView<'_>) -> Option<Breach> {
         let desired: OrderedSet<&Str> = pods.map(|pod| &pod.status.pod_ip).collect();
         let differs = |source: &str, found: OrderedSet<&Str>| {
             let values = || format!("{source} {found:?} ≠ pods {desired:?}").replace('"', "");
-            (found != desired).then(|| Breach::new(Kind::Service, &key, values()))
+            (found != desired).then(|| GuaranteeViolation::new(Kind::Service, &key, values()))
         };
         let mut proxies = view.world.node_names().filter(|_| !service.spec.is_headless());
         differs("EndpointSlice", ready_addresses(view.model.slices_of(&key))).or_else(|| {

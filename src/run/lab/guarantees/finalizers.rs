@@ -1,21 +1,21 @@
-//! The guarantee that an object stays until its finalizers are removed.
+//! Checks that an object is not deleted before its finalizers are removed.
 //!
-//! The write that removes the last finalizer of a terminating object deletes it at once, so a deletion
-//! alone does not show who removed it. A finalizer from outside Kubernetes may therefore go only after a
-//! user has begun to edit its object.
+//! Removing the last finalizer of a terminating object deletes it immediately, so the deletion does not show
+//! who removed it. A third-party finalizer may therefore disappear only after a user has started editing the
+//! object.
 //!
-//! Simplified: for Kubernetes' own finalizers, it is only checked that the object terminates first.
+//! Simplified: for built-in finalizers, only checks that the object was terminating before its deletion.
 //! Source: kubernetes.io/docs/concepts/overview/working-with-objects/finalizers.
 
 use crate::api::{Kind, ObjectKey, ObjectMeta, Str};
 use crate::kernel::OrderedMap;
 use crate::observe::ObjectChange;
 
-use super::{Breach, mentions};
+use super::{GuaranteeViolation, mentions};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct FinalizerChecker {
-    /// The objects with a user's finalizer, each with whether a command may have removed it.
+    /// Maps each object with a user finalizer to whether a command may have removed it.
     tracked: OrderedMap<(Kind, ObjectKey), bool>,
 }
 
@@ -29,7 +29,7 @@ impl FinalizerChecker {
         }
     }
 
-    pub(super) fn on_change(&mut self, change: &ObjectChange) -> Option<Breach> {
+    pub(super) fn on_change(&mut self, change: &ObjectChange) -> Option<GuaranteeViolation> {
         let [old, new] =
             [&change.old, &change.new].map(|side| side.as_ref().map(|object| object.meta()));
         if [old, new].iter().flatten().all(|meta| meta.finalizers.is_empty()) {
@@ -49,7 +49,11 @@ impl FinalizerChecker {
             !is_kept && (is_deleted_at_once || is_user_finalizer(name) && !is_released)
         })?;
         let now = if new.is_some() { "finalizers []" } else { "NotFound" };
-        Some(Breach::new(change.kind, &change.key, format!("finalizers [{lost}] → {now}")))
+        Some(GuaranteeViolation::new(
+            change.kind,
+            &change.key,
+            format!("finalizers [{lost}] → {now}"),
+        ))
     }
 }
 

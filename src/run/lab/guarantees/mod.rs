@@ -3,7 +3,7 @@
 //! The checkers are external to the cluster: they read committed objects and running containers, and share no
 //! code with the components. Runs without guarantees have no overhead.
 //!
-//! | file | property |
+//! | File | Property |
 //! |---|---|
 //! | `running_pods` | `node-not-overcommitted`, `one-pod-per-ordinal` |
 //! | `budgets` | `budgets-honored` |
@@ -38,15 +38,15 @@ struct ClusterView<'r> {
 }
 
 /// A violation of a guarantee: the object and its observed values.
-struct Breach {
-    about: (Kind, ObjectKey),
+struct GuaranteeViolation {
+    object: (Kind, ObjectKey),
     observed: String,
 }
 
-impl Breach {
-    fn new(kind: Kind, key: &ObjectKey, values: impl std::fmt::Display) -> Breach {
+impl GuaranteeViolation {
+    fn new(kind: Kind, key: &ObjectKey, values: impl std::fmt::Display) -> GuaranteeViolation {
         let observed = format!("{}/{}: {values}", kind.to_string().to_lowercase(), key.name);
-        Breach { about: (kind, key.clone()), observed }
+        GuaranteeViolation { object: (kind, key.clone()), observed }
     }
 }
 
@@ -68,7 +68,7 @@ pub(super) struct Guarantees {
     windows: Vec<GuaranteeWindow>,
     /// When the next window opens.
     next_opening: SimTime,
-    /// How far the journal and the facts were read.
+    /// The read positions in the journal and the facts.
     position: usize,
     facts: u32,
     running: running_pods::RunningPods,
@@ -78,7 +78,7 @@ pub(super) struct Guarantees {
 }
 
 impl Guarantees {
-    /// None if the plan expects no guarantee.
+    /// Returns `None` if the plan has no guarantees.
     pub(super) fn from_plan(plan: &Plan) -> Option<Box<Guarantees>> {
         let window = |(number, expectation): (usize, &Expectation)| {
             let Expectation::Guarantee(guarantee) = expectation else { return None };
@@ -99,7 +99,7 @@ impl Guarantees {
         (!windows.is_empty()).then(|| Box::new(Guarantees { windows, ..Guarantees::default() }))
     }
 
-    /// Opens the windows that begin before `next`, on the state as it is.
+    /// Opens the windows that start before `next`, using the current state.
     #[inline]
     pub(super) fn advance(&mut self, next: SimTime, sim: &Sim<Cluster>, observation: &Observation) {
         if self.next_opening < next {
@@ -112,13 +112,13 @@ impl Guarantees {
         {
             window.is_open = true;
             let found = evaluate_property(window.property, &self.running, view);
-            window.broken = found.map(|breach| to_finding(window.from, breach));
+            window.broken = found.map(|breach| to_failure(window.from, breach));
         }
         let closed = self.windows.iter().filter(|window| !window.is_open);
         self.next_opening = closed.map(|window| window.from).min().unwrap_or(SimTime::MAX);
     }
 
-    /// Checks what the latest event has changed.
+    /// Checks the changes made by the latest event.
     pub(super) fn on_event(&mut self, sim: &Sim<Cluster>, observation: &Observation) {
         if self.position != observation.journal().position() {
             self.read_journal(observation, view(sim, observation));
@@ -141,13 +141,13 @@ impl Guarantees {
         // After an etcd restore the change history is lost, so only the state can be checked.
         let Some(entries) = entries else { return self.check_state(view, |_| true) };
         let (mut objects, mut nodes) = (false, false);
-        // One event may apply several revisions, and the model shows the last. So a grant is judged once
-        // the pods that are missing from the model are accounted for.
-        let mut of_budgets = Vec::new();
+        // One event may apply several revisions, but the model shows only the last. Check eviction grants
+        // after processing the pod changes.
+        let mut budget_changes = Vec::new();
         for entry in entries {
             match entry {
                 JournalEntry::Object(change) if change.kind == Kind::PodDisruptionBudget => {
-                    of_budgets.push(change);
+                    budget_changes.push(change);
                 }
                 JournalEntry::Object(change)
                     if !matches!(change.kind, Kind::Lease | Kind::Event) =>
@@ -163,7 +163,7 @@ impl Guarantees {
                 | JournalEntry::Etcd => {}
             }
         }
-        of_budgets.into_iter().for_each(|change| self.on_change(change, view));
+        budget_changes.into_iter().for_each(|change| self.on_change(change, view));
         self.check_state(view, |property| match property {
             Property::NodeNotOvercommitted => nodes,
             Property::ReplicasConverged | Property::EndpointsConverged => objects,
@@ -197,7 +197,7 @@ impl Guarantees {
         ];
         for (property, breach) in found {
             let Some(breach) = breach else { continue };
-            let found = to_finding(view.now, breach);
+            let found = to_failure(view.now, breach);
             let all = self.windows.iter_mut().filter(|window| window.property == property);
             for window in all.filter(|window| window.is_watching(view.now)) {
                 window.broken = Some(found.clone());
@@ -209,12 +209,12 @@ impl Guarantees {
         for window in &mut self.windows {
             if window.is_open && window.is_watching(view.now) && is_stale(window.property) {
                 let found = evaluate_property(window.property, &self.running, view);
-                window.broken = found.map(|breach| to_finding(view.now, breach));
+                window.broken = found.map(|breach| to_failure(view.now, breach));
             }
         }
     }
 
-    pub(super) fn any_broken(&self) -> bool {
+    pub(super) fn has_violation(&self) -> bool {
         self.windows.iter().any(|window| window.broken.is_some())
     }
 
@@ -231,7 +231,7 @@ impl Guarantees {
             let late = opens_now
                 .then(|| evaluate_property(window.property, &self.running, view))
                 .flatten();
-            let found = window.broken.clone().or(late.map(|breach| to_finding(view.now, breach)));
+            let found = window.broken.clone().or(late.map(|breach| to_failure(view.now, breach)));
             if let Some(outcome) = outcomes.get_mut(window.number) {
                 *outcome = found.map_or(ExpectationOutcome::Held(None), ExpectationOutcome::Broken);
             }
@@ -250,7 +250,7 @@ fn evaluate_property(
     property: Property,
     running: &running_pods::RunningPods,
     view: ClusterView<'_>,
-) -> Option<Breach> {
+) -> Option<GuaranteeViolation> {
     match property {
         Property::NodeNotOvercommitted => running_pods::overcommitted_node(view),
         Property::OnePodPerOrdinal => running.duplicate_ordinal(view),
@@ -264,20 +264,23 @@ fn view<'r>(sim: &'r Sim<Cluster>, observation: &'r Observation) -> ClusterView<
     ClusterView { model: &observation.model, world: sim.world(), now: sim.now() }
 }
 
-fn to_finding(at: SimTime, Breach { about, observed: observation }: Breach) -> ExpectationFailure {
-    ExpectationFailure { at, seen: observation, about: Some(about) }
+fn to_failure(
+    at: SimTime,
+    GuaranteeViolation { object, observed: observation }: GuaranteeViolation,
+) -> ExpectationFailure {
+    ExpectationFailure { at, seen: observation, about: Some(object) }
 }
 
 fn pod_of(object: Option<&Object>) -> Option<&Pod> {
     object?.as_kind::<Pod>().map(AsRef::as_ref)
 }
 
-/// Whether a pod counts as a replica: it has not ended and is not being deleted.
+/// Whether a pod counts as a replica: it is neither terminal nor terminating.
 fn is_active(pod: &Pod) -> bool {
     !pod.is_terminal() && !pod.metadata.is_terminating()
 }
 
-/// Whether a command has the name of an object as a word, or as a part of a path.
+/// Whether a command contains `name` as a word or path segment.
 fn mentions(command: &str, name: &Str) -> bool {
     command.split([' ', '/', '?']).any(|word| word == name.as_str())
 }

@@ -8,19 +8,19 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommittedState, ObjectChange};
 use crate::runtime::PodActivity;
 
-use super::{Breach, ClusterView, mentions, pod_of};
+use super::{ClusterView, GuaranteeViolation, mentions, pod_of};
 
-/// The taint by which an administrator declares a node dead.
+/// The taint with which an administrator marks a node as out of service.
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct RunningPods {
     /// The number of running containers per node at the last check.
     containers: OrderedMap<Str, usize>,
-    /// Forced deletions that have not succeeded. One that timed out may still arrive.
-    forcing: Vec<Str>,
-    /// The pods of StatefulSets that were deleted by force.
-    forced: OrderedSet<Uid>,
+    /// Force deletions that have not succeeded yet. A timed-out request may still take effect.
+    pending_deletions: Vec<Str>,
+    /// StatefulSet pods that were force-deleted.
+    force_deleted: OrderedSet<Uid>,
 }
 
 impl RunningPods {
@@ -35,16 +35,16 @@ impl RunningPods {
         let is_forced = command.contains("--force") && command.starts_with("kubectl delete")
             || command.contains("--grace-period=0")
             || command.contains("gracePeriodSeconds=0");
-        let index = self.forcing.iter().position(|pending| pending == command);
+        let index = self.pending_deletions.iter().position(|pending| pending == command);
         match (succeeded, index) {
-            (None, _) if is_forced => self.forcing.push(command.clone()),
-            (Some(true), Some(index)) => drop(self.forcing.remove(index)),
+            (None, _) if is_forced => self.pending_deletions.push(command.clone()),
+            (Some(true), Some(index)) => drop(self.pending_deletions.remove(index)),
             (None | Some(_), _) => {}
         }
     }
 
-    /// A pod leaves the API without its kubelet's consent in three ways: by a forced deletion, with its
-    /// Node, or by the out-of-service taint.
+    /// A pod can be removed without kubelet confirmation in three ways: force deletion, Node deletion, or the
+    /// out-of-service taint.
     /// Source: kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod.
     pub(super) fn on_change(&mut self, change: &ObjectChange, model: &CommittedState) {
         let Some(pod) = pod_of(change.old.as_ref()).filter(|pod| is_stateful(pod)) else { return };
@@ -59,24 +59,25 @@ impl RunningPods {
                 || mentions(command, &pod.metadata.name)
                 || mentions(command, &pod.spec.node_name)
         };
-        if !pod.spec.node_name.is_empty() && (is_node_gone || self.forcing.iter().any(targets_pod))
+        if !pod.spec.node_name.is_empty()
+            && (is_node_gone || self.pending_deletions.iter().any(targets_pod))
         {
-            self.forced.insert(pod.metadata.uid);
+            self.force_deleted.insert(pod.metadata.uid);
         }
     }
 
-    /// Two pods of a StatefulSet with one name, neither of them deleted by force.
-    pub(super) fn duplicate_ordinal(&self, view: ClusterView<'_>) -> Option<Breach> {
+    /// Finds two running StatefulSet pods with the same name, where neither was force-deleted.
+    pub(super) fn duplicate_ordinal(&self, view: ClusterView<'_>) -> Option<GuaranteeViolation> {
         let mut first: OrderedMap<ObjectKey, (Uid, &Str)> = OrderedMap::new();
         for node in view.world.node_names() {
             for pod in running_on(node, view) {
                 let (key, uid) = (pod.metadata.key(), pod.metadata.uid);
-                if !is_stateful(pod) || self.forced.contains(&uid) {
+                if !is_stateful(pod) || self.force_deleted.contains(&uid) {
                     continue;
                 }
                 let (other, other_node) = *first.entry(key.clone()).or_insert((uid, node));
                 if other != uid {
-                    return Some(Breach::new(
+                    return Some(GuaranteeViolation::new(
                         Kind::Pod,
                         &key,
                         format!("Running @{other_node}, @{node}"),
@@ -103,11 +104,11 @@ pub(super) fn running_on<'r>(
         .map(|(pod, _)| Arc::as_ref(pod))
 }
 
-/// A node whose running pods request more than it can allocate.
+/// Finds a node whose running pods request more than its allocatable resources.
 ///
-/// The kubelet does not count a pod that has left the API, even while its containers still stop.
+/// The kubelet ignores pods deleted from the API, even while their containers are still stopping.
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go, `GetActivePods`.
-pub(super) fn overcommitted_node(view: ClusterView<'_>) -> Option<Breach> {
+pub(super) fn overcommitted_node(view: ClusterView<'_>) -> Option<GuaranteeViolation> {
     view.model.of::<Node>().find_map(|node| {
         let is_known = |pod: &&Pod| {
             let stored = view.model.get(Kind::Pod, &pod.metadata.key());
@@ -131,7 +132,7 @@ pub(super) fn overcommitted_node(view: ClusterView<'_>) -> Option<Breach> {
         rows.into_iter().find_map(|(name, sum, amount, unit)| {
             let max = allocatable.get(&name).map(amount).filter(|max| sum > *max)?;
             let values = format!("{name}: requests {sum}{unit} > allocatable {max}{unit}");
-            Some(Breach::new(Kind::Node, &node.metadata.key(), values))
+            Some(GuaranteeViolation::new(Kind::Node, &node.metadata.key(), values))
         })
     })
 }

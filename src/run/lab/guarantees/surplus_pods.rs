@@ -1,14 +1,14 @@
-//! The guarantee that a ReplicaSet creates no more pods than it wants.
+//! Checks that a ReplicaSet creates no more pods than desired.
 //!
-//! It holds only while the control plane is healthy: a controller that has lost the answer to a creation,
-//! or that takes over with a stale cache, creates a pod too many and deletes it later.
+//! This holds only while the control plane is healthy. A controller that misses a create response, or takes
+//! over with a stale cache, creates an extra pod and deletes it later.
 //! Source: kubernetes/kubernetes:pkg/controller/replicaset/replica_set.go, `manageReplicas`.
 
 use crate::api::{Kind, ObjectKey, Uid};
 use crate::kernel::OrderedMap;
 use crate::observe::{CommittedState, ObjectChange};
 
-use super::{Breach, is_active, pod_of};
+use super::{GuaranteeViolation, is_active, pod_of};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct SurplusPods {
@@ -22,7 +22,7 @@ impl SurplusPods {
         &mut self,
         change: &ObjectChange,
         model: &CommittedState,
-    ) -> Option<Breach> {
+    ) -> Option<GuaranteeViolation> {
         if change.kind == Kind::ReplicaSet {
             let uid = change.either()?.meta().uid;
             let desired = change.new.as_ref().and_then(|set| set.replicas());
@@ -37,6 +37,6 @@ impl SurplusPods {
         let pods = model.pods_of(Kind::ReplicaSet, &key);
         let count = pods.into_iter().filter(|pod| is_active(pod)).count();
         let values = || format!("pods {count} > replicas {max}");
-        (count > max).then(|| Breach::new(Kind::ReplicaSet, &key, values()))
+        (count > max).then(|| GuaranteeViolation::new(Kind::ReplicaSet, &key, values()))
     }
 }

@@ -1,11 +1,11 @@
-//! A predicate with the cached results of its leaves, of which only the stale ones are evaluated again.
+//! Caches the results of a predicate's leaves and re-evaluates only stale ones.
 
 use std::sync::Arc;
 
 use crate::api::Object;
 use crate::lab::predicate_evaluation::incremental_counts::MatchCount;
 use crate::lab::predicate_evaluation::{
-    Evaluation, audit_match, combine, event_matches, event_seen, holds,
+    Evaluation, audit_match, combine, event_matches, event_result, holds,
 };
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::observe::{CommittedState, ObjectChange, Observation};
@@ -13,11 +13,10 @@ use crate::scenario::expect::predicate::Predicate;
 
 use super::predicate_dependencies::pattern_of;
 
-/// One predicate of an expectation.
 #[derive(Clone, Debug)]
 pub(super) struct CachedPredicate {
     predicate: Arc<Predicate>,
-    /// From left to right.
+    /// The leaves, in left-to-right order.
     pub(super) leaves: Vec<CachedLeaf>,
 }
 
@@ -86,7 +85,7 @@ impl CachedLeaf {
         if let Predicate::Event(filter) = &*self.predicate {
             let fits =
                 matches!(&change.new, Some(Object::Event(new)) if event_matches(filter, new));
-            return fits && self.latch(event_seen(true));
+            return fits && self.latch(event_result(true));
         }
         if let Some(tally) = &mut self.tally
             && MatchCount::kind(&self.predicate) == Some(change.kind)
@@ -106,7 +105,7 @@ impl CachedLeaf {
 
     /// Stores the result of a predicate that stays true once true. Returns `true` the first time.
     fn latch(&mut self, result: Evaluation) -> bool {
-        let is_new = self.result.as_ref().is_none_or(|(held, _)| !held);
+        let is_new = self.result.as_ref().is_none_or(|(holds, _)| !holds);
         if is_new {
             self.result = Some(result);
         }

@@ -75,8 +75,8 @@ impl ExpectationState {
 
     /// The window boundaries, each with the earliest time whose events follow it.
     ///
-    /// A predicate's window opens on the state after everything that is due at its start. A step at the
-    /// end of `always`, `never` and `upkeep` belongs to what comes after; other windows include their end.
+    /// A predicate's window opens after all events due at its start. The windows of `always`, `never` and
+    /// `upkeep` exclude steps at their end time; other windows include them.
     pub(super) fn edges(&self) -> impl Iterator<Item = (SimTime, WindowEdge)> {
         let after = |at: SimTime| at + Span::nanos(1);
         let opens = if self.predicates.is_empty() { self.start } else { after(self.start) };
@@ -114,7 +114,7 @@ impl ExpectationState {
         matches!(self.expectation.as_ref(), Expectation::Count(_))
     }
 
-    /// Passes an edge of the window; `observation` is the state at that edge.
+    /// Handles a window boundary. `observation` is the state at that time.
     pub(super) fn cross_edge(&mut self, edge: WindowEdge, observation: &Observation) {
         match edge {
             WindowEdge::Opens => {
@@ -131,26 +131,26 @@ impl ExpectationState {
 
     pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) {
         let Some(watch) = self.predicates.first_mut() else { return };
-        let (held, text) = watch.evaluate(observation);
+        let (holds, text) = watch.evaluate(observation);
         match self.expectation.as_ref() {
             Expectation::Always(_) | Expectation::Never(_) => {
-                if held != matches!(self.expectation.as_ref(), Expectation::Always(_)) {
+                if holds != matches!(self.expectation.as_ref(), Expectation::Always(_)) {
                     self.decided = Some(violated_at(now, text));
                 }
             }
-            Expectation::Eventually(_) if held => {
+            Expectation::Eventually(_) if holds => {
                 self.decided = Some(ExpectationOutcome::Held(Some(now)))
             }
-            Expectation::Settles(_) if held => self.since[0] = self.since[0].or(Some(now)),
+            Expectation::Settles(_) if holds => self.since[0] = self.since[0].or(Some(now)),
             Expectation::Eventually(_) | Expectation::Settles(_) => {
                 let began = if self.since[0].take().is_some() { now } else { self.failing.0 };
                 self.failing = (began, text);
             }
             Expectation::Before(_) => {
-                let then =
-                    self.predicates.last_mut().is_some_and(|then| then.evaluate(observation).0);
-                for (since, held) in self.since.iter_mut().zip([held, then]) {
-                    *since = since.or(held.then_some(now));
+                let second =
+                    self.predicates.last_mut().is_some_and(|second| second.evaluate(observation).0);
+                for (since, holds) in self.since.iter_mut().zip([holds, second]) {
+                    *since = since.or(holds.then_some(now));
                 }
                 if self.since.iter().all(Option::is_some) {
                     self.decided = Some(self.outcome(now, observation));
@@ -178,10 +178,12 @@ impl ExpectationState {
                 None => violated_at(at.max(*failed_at).min(now), last_seen.clone()),
             },
             Expectation::Before(_) => match self.since {
-                [Some(first), Some(then)] if first <= then => ExpectationOutcome::Held(Some(first)),
-                [first, then] => {
+                [Some(first), Some(second)] if first <= second => {
+                    ExpectationOutcome::Held(Some(first))
+                }
+                [first, second] => {
                     let text = |at: Option<SimTime>| at.map_or("-".into(), |at| at.to_string());
-                    violated_at(at, format!("first: {}, then: {}", text(first), text(then)))
+                    violated_at(at, format!("first: {}, then: {}", text(first), text(second)))
                 }
             },
             Expectation::Count(spec) => check_event_count(spec, (self.start, at), observation),

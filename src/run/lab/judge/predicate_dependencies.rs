@@ -1,5 +1,4 @@
-//! The dependencies of predicates: which part of the state each one reads, and which parts a change
-//! touches.
+//! Tracks which parts of the state each predicate reads and each change affects.
 
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{Kind, Object, ObjectKey, Str};
@@ -9,7 +8,7 @@ use crate::observe::{CommittedState, ObjectChange};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::scalar_types::ObjectRef;
 
-/// A part of the state.
+/// A part of the state that a predicate can depend on.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::lab) enum StateTopic {
     /// One object.
@@ -58,7 +57,7 @@ pub(in crate::lab) fn topics_read_by(predicate: &Predicate) -> Vec<StateTopic> {
         }
         Predicate::Tainted(spec) => node(&spec.node.value),
         Predicate::Cordoned(name) => node(&name.value),
-        Predicate::Event(filter) => match filter.about.as_ref().map(|about| &about.value) {
+        Predicate::Event(filter) => match filter.about.as_ref().map(|target| &target.value) {
             Some(reference) if !reference.is_pattern() => {
                 vec![StateTopic::EventsOf(reference.kind, key_of(reference))]
             }
@@ -77,7 +76,7 @@ pub(in crate::lab) fn topics_read_by(predicate: &Predicate) -> Vec<StateTopic> {
     }
 }
 
-/// The pattern that narrows a predicate's [`StateTopic::Kind`], where it reads only the matches.
+/// The name pattern that restricts a predicate's [`StateTopic::Kind`], if it reads only matching objects.
 pub(super) fn pattern_of(predicate: &Predicate) -> Option<&ObjectRef> {
     let reference = if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
         &spec.of
@@ -97,7 +96,7 @@ pub(super) fn pattern_of(predicate: &Predicate) -> Option<&ObjectRef> {
         .then_some(&reference.value)
 }
 
-/// Calls `visit` with every topic that the change of an object touches, perhaps twice.
+/// Calls `visit` for every topic affected by an object change, possibly with duplicates.
 pub(super) fn for_each_changed_topic(
     change: &ObjectChange,
     model: &CommittedState,
@@ -108,10 +107,10 @@ pub(super) fn for_each_changed_topic(
     for object in [&change.old, &change.new].into_iter().flatten() {
         let meta = object.meta();
         if let Object::Event(event) = object {
-            let about = &event.involved_object;
+            let involved = &event.involved_object;
             visit(StateTopic::EventsOf(
-                about.kind,
-                object_key(about.kind, &about.namespace, &about.name),
+                involved.kind,
+                object_key(involved.kind, &involved.namespace, &involved.name),
             ));
         }
         if let (Kind::EndpointSlice, Some(name)) =

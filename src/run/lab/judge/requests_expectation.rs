@@ -1,4 +1,4 @@
-//! The `requests` expectation: the difference between the counters at both ends of its window.
+//! Evaluates the `requests` expectation by comparing counters at the start and end of its window.
 
 use crate::api::Str;
 use crate::kernel::{OrderedMap, SimTime, Span};
@@ -11,7 +11,7 @@ pub(super) struct RequestCounters {
     served: u64,
     lost: u64,
     /// Served by a pod on the client's own node.
-    near: u64,
+    node_local: u64,
     latencies: OrderedMap<Str, Latency>,
 }
 
@@ -26,7 +26,7 @@ impl RequestCounters {
         RequestCounters {
             served,
             lost,
-            near: observation.metrics.near_of(client),
+            node_local: observation.metrics.near_of(client),
             latencies: latencies.collect(),
         }
     }
@@ -53,12 +53,12 @@ pub(super) fn violation(
 ) -> Option<String> {
     let after = RequestCounters::capture(spec, observation);
     let (served, lost) = (after.served - before.served, after.lost - before.lost);
-    let (near, p99) = (after.near - before.near, after.p99_since(before));
+    let (near, p99) = (after.node_local - before.node_local, after.p99_since(before));
     let pods = observation.metrics.pods_since(client(spec), start);
     let share_of = |part: u64, all: u64| (part * 1_000_000).checked_div(all);
-    // Without a request there is no availability, and without an answer no latency: no bound on them holds.
+    // Availability is undefined without requests, and latency without responses, so bounds on them fail.
     let share = share_of(served, served + lost);
-    let held = spec.lost_at_most.is_none_or(|max| lost <= max)
+    let holds = spec.lost_at_most.is_none_or(|max| lost <= max)
         && spec.lost_at_least.is_none_or(|min| lost >= min)
         && spec.availability_at_least.is_none_or(|min| share >= Some(u64::from(min.0)))
         && spec.pods_at_most.is_none_or(|max| pods <= max)
@@ -67,7 +67,7 @@ pub(super) fn violation(
             share_of(near, served).is_some_and(|share| share >= u64::from(min.0))
         })
         && spec.p99_at_most.is_none_or(|max| p99.is_some_and(|p99| p99 <= max.0));
-    if held {
+    if holds {
         return None;
     }
     let p99 = p99.map_or("-".into(), |span| span.to_string());

@@ -1,13 +1,13 @@
 //! The exact search for a linearization of one key's history.
 //!
-//! It visits the ends of the calls in order and keeps every state that the key can be in. No call
-//! takes effect before an end forces it to, so a failed write, which has no end, costs nothing
-//! until a read needs its value. A forced write has only two useful places: now, or just before
-//! the last write so far, where it disturbs no read that is explained already.
+//! The search visits call completions in order and tracks every possible state of the key. A call is
+//! linearized only when a completion requires it, so a failed write, which never completes, costs nothing
+//! until a read needs its value. A required write has only two useful positions: now, or just before the
+//! latest write, where it cannot invalidate a linearized read.
 //!
-//! Invariant: a state is dropped only if one that is kept allows every continuation that it allows.
-//! The problem is NP-complete once values repeat, so no bound holds for all histories: states
-//! multiply only while overlapping calls leave a choice of which failed writes to use up.
+//! Invariant: a state is dropped only if a retained state allows all of its continuations. With repeated
+//! values the problem is NP-complete, so there is no general bound. States multiply only while overlapping
+//! calls leave a choice of which failed writes to consume.
 
 use crate::kernel::OrderedMap;
 
@@ -15,7 +15,7 @@ use super::KeyOperation;
 
 type RegisterValue<'h> = Option<&'h str>;
 
-/// One way to explain the calls that have ended.
+/// One possible linearization of the completed calls.
 #[derive(Clone, Debug, Default)]
 struct RegisterState<'h> {
     value: RegisterValue<'h>,
@@ -23,10 +23,10 @@ struct RegisterState<'h> {
     written_at: u64,
     /// The indices of the in-flight reads that are already linearized.
     reads: Vec<usize>,
-    /// The running writes that have taken effect already.
+    /// The in-flight writes that are already linearized.
     writes: Vec<usize>,
-    /// How many failed writes of each value have taken effect. Those that began first are used
-    /// first, so the count says which.
+    /// The number of linearized failed writes per value. They are consumed in start order, so the count
+    /// identifies them.
     spent: OrderedMap<RegisterValue<'h>, usize>,
 }
 
@@ -35,10 +35,10 @@ struct LinearizationSearch<'c, 'h> {
     calls: &'c [KeyOperation<'h>],
     /// The in-flight calls, excluding failed writes.
     running: Vec<usize>,
-    /// When the failed writes of each value began, in order.
+    /// The sorted start times of the failed writes, by value.
     failed: OrderedMap<RegisterValue<'h>, Vec<u64>>,
-    /// How many reads of each value have yet to end.
-    unread: OrderedMap<RegisterValue<'h>, usize>,
+    /// The number of unfinished reads, by value.
+    pending_reads: OrderedMap<RegisterValue<'h>, usize>,
 }
 
 /// The earliest-ending read that no linearization explains, or `None` if the history is linearizable.
@@ -67,19 +67,19 @@ pub(super) fn first_impossible_read<'h>(calls: &[KeyOperation<'h>]) -> Option<Ke
 impl<'c, 'h> LinearizationSearch<'c, 'h> {
     fn new(calls: &'c [KeyOperation<'h>]) -> Self {
         let mut failed: OrderedMap<_, Vec<u64>> = OrderedMap::new();
-        let mut unread = OrderedMap::new();
+        let mut pending_reads = OrderedMap::new();
         for call in calls {
             if !call.writes {
-                *unread.entry(call.value).or_default() += 1;
+                *pending_reads.entry(call.value).or_default() += 1;
             } else if call.ended.is_none() {
                 failed.entry(call.value).or_default().push(call.began);
             }
         }
         failed.values_mut().for_each(|began| began.sort_unstable());
-        LinearizationSearch { calls, running: Vec::new(), failed, unread }
+        LinearizationSearch { calls, running: Vec::new(), failed, pending_reads }
     }
 
-    /// The states that follow when the call at `index` must have taken effect by `now`.
+    /// Returns the successor states in which the call at `index` has taken effect by `now`.
     fn linearize_call(
         &self,
         mut state: RegisterState<'h>,
@@ -87,7 +87,7 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
         now: u64,
     ) -> Vec<RegisterState<'h>> {
         let present = state.value;
-        self.explain_reads(&mut state, present, now);
+        self.linearize_reads(&mut state, present, now);
         if state.reads.contains(&index) || state.writes.contains(&index) {
             return vec![state];
         }
@@ -98,7 +98,7 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
             if !call.writes {
                 self.use_write(&mut next, call.value, at)?;
             }
-            self.explain_reads(&mut next, call.value, at);
+            self.linearize_reads(&mut next, call.value, at);
             if at == now {
                 (next.value, next.written_at) = (call.value, now);
             }
@@ -107,8 +107,8 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
         moments.filter_map(with_write).collect()
     }
 
-    /// The key holds `value` just before `at`: that explains every running read of it.
-    fn explain_reads(&self, state: &mut RegisterState<'h>, value: RegisterValue<'h>, at: u64) {
+    /// Linearizes every in-flight read of `value`, which the key holds just before `at`.
+    fn linearize_reads(&self, state: &mut RegisterState<'h>, value: RegisterValue<'h>, at: u64) {
         for index in &self.running {
             let call = &self.calls[*index];
             if !call.writes
@@ -121,8 +121,8 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
         }
     }
 
-    /// Uses up a write of `value` that began before `at`; none if there is none. The one that ends
-    /// first is taken, since any other can stand in for it later.
+    /// Consumes a write of `value` that started before `at`, if any. Picks the earliest to finish, because
+    /// the others remain usable longer.
     fn use_write(
         &self,
         state: &mut RegisterState<'h>,
@@ -147,7 +147,7 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
         self.failed.get(&value).map_or(0, |all| all.partition_point(|began| *began < at))
     }
 
-    /// Ends the call at `index`, and keeps the states that no other one covers.
+    /// Completes the call at `index` and drops subsumed states.
     fn complete_call(
         &mut self,
         index: usize,
@@ -155,32 +155,34 @@ impl<'c, 'h> LinearizationSearch<'c, 'h> {
     ) -> Vec<RegisterState<'h>> {
         self.running.retain(|other| *other != index);
         let call = self.calls[index];
-        if let Some(unread) = self.unread.get_mut(&call.value).filter(|_| !call.writes) {
-            *unread -= 1;
+        if let Some(pending_reads) =
+            self.pending_reads.get_mut(&call.value).filter(|_| !call.writes)
+        {
+            *pending_reads -= 1;
         }
-        let mut kept: Vec<RegisterState<'h>> = Vec::new();
+        let mut retained: Vec<RegisterState<'h>> = Vec::new();
         for mut state in states {
             state.reads.retain(|other| *other != index);
             state.writes.retain(|other| *other != index);
-            // A count is forgotten once enough failed writes are left for all reads to come.
+            // Drop a count once enough failed writes remain for all future reads.
             let written_at = state.written_at;
             state.spent.retain(|value, spent| {
-                let unread = self.unread.get(value).copied().unwrap_or(0);
-                *spent + unread > self.failed_before(*value, written_at)
+                let pending_reads = self.pending_reads.get(value).copied().unwrap_or(0);
+                *spent + pending_reads > self.failed_before(*value, written_at)
             });
-            if !kept.iter().any(|other| other.covers(&state)) {
-                kept.retain(|other| !state.covers(other));
-                kept.push(state);
+            if !retained.iter().any(|other| other.subsumes(&state)) {
+                retained.retain(|other| !state.subsumes(other));
+                retained.push(state);
             }
         }
-        kept
+        retained
     }
 }
 
 impl RegisterState<'_> {
-    /// Whether this state allows every continuation that `other` allows. A write that only `other`
-    /// has used can still vanish here, just before the last write.
-    fn covers(&self, other: &Self) -> bool {
+    /// Whether this state allows every continuation of `other`. A write that only `other` has consumed can
+    /// still be placed just before the latest write, where it has no effect.
+    fn subsumes(&self, other: &Self) -> bool {
         let spent_there = |value| other.spent.get(value).copied().unwrap_or(0);
         self.value == other.value
             && self.written_at >= other.written_at

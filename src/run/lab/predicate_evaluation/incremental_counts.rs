@@ -1,7 +1,7 @@
 //! Incremental counts for predicates over many pods or nodes.
 //!
-//! Counting 150,000 pods again after each change of one would be quadratic. Where an object's
-//! contribution depends on that object alone, the count follows the changes instead.
+//! Recounting 150,000 pods after every change would be quadratic. If an object's contribution depends only on
+//! that object, the count is updated incrementally.
 
 use crate::api::{Kind, Object, Pod, Resource as _};
 use crate::observe::{CommittedState, ObjectChange, is_system_pod};
@@ -28,8 +28,8 @@ impl MatchCount {
 
     /// The result of `ready` or `available` over pods or nodes.
     pub(super) fn ready(self, spec: &Replicas) -> Evaluation {
-        let wanted = spec.replicas.map_or(self.selected.max(1), u64::from);
-        (self.matching >= wanted, format!("ready {}/{wanted}", self.matching))
+        let desired = spec.replicas.map_or(self.selected.max(1), u64::from);
+        (self.matching >= desired, format!("ready {}/{desired}", self.matching))
     }
 
     /// The kind that a predicate counts, if it can be counted incrementally.
@@ -75,7 +75,7 @@ impl MatchCount {
         old != new
     }
 
-    /// The result of the predicate that was counted.
+    /// Evaluates the predicate from the counts.
     pub(in crate::lab) fn result(self, predicate: &Predicate) -> Option<Evaluation> {
         if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
             return Some(self.ready(spec));

@@ -1,9 +1,10 @@
-//! Short labels for the parts of `all` and `any`, close to how a scenario spells them.
+//! Short labels for the operands of `all` and `any`, similar to scenario syntax.
 
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::Predicate;
 
-/// `ready(deployment/web)`. None for `all` and `any`, whose parts have their own labels.
+/// Returns a label such as `ready(deployment/web)`, or `None` for `all` and `any`, whose operands have their
+/// own labels.
 pub(in crate::lab) fn label(predicate: &Predicate) -> Option<String> {
     let (word, subject) = match predicate {
         Predicate::Ready(spec) => ("ready", spec.of.value.to_string()),
@@ -15,8 +16,8 @@ pub(in crate::lab) fn label(predicate: &Predicate) -> Option<String> {
             let target = spec.of.as_ref().map(|target| target.value.to_string());
             let phase = spec.phase.map(|phase| format!("{phase:?}"));
             let ready = spec.ready.map(|ready| format!("ready: {ready}"));
-            let on = spec.on.as_ref().map(|node| format!("on: {}", node.value));
-            ("pods", join_present([target, phase, ready, on]))
+            let node = spec.on.as_ref().map(|node| format!("on: {}", node.value));
+            ("pods", join_present([target, phase, ready, node]))
         }
         Predicate::Condition(spec) => ("condition", format!("{}, {}", spec.of.value, spec.kind)),
         Predicate::Endpoints(spec) => ("endpoints", spec.service.value.clone()),
@@ -50,7 +51,7 @@ fn event_label(filter: &EventFilter) -> String {
     join_present([
         filter.reason.as_ref().map(|reason| reason.value.clone()),
         filter.kind.map(|kind| format!("{kind:?}")),
-        filter.about.as_ref().map(|about| about.value.to_string()),
+        filter.about.as_ref().map(|target| target.value.to_string()),
         filter.contains.as_ref().map(|part| format!("{part:?}")),
     ])
 }

@@ -17,8 +17,8 @@ use crate::wire::Note;
 use super::Run;
 use super::kubectl_step::KubectlStep;
 
-/// How many answers are kept for the clients that wait for them.
-const ANSWERS_MAX: usize = 1_024;
+/// The maximum number of responses retained for waiting clients.
+const MAX_RESPONSES: usize = 1_024;
 
 /// The kind of intervention that begins or ends a request or a command.
 const INTERVENTION: u64 = 30;
@@ -27,8 +27,8 @@ const INTERVENTION: u64 = 30;
 pub(super) struct InFlightSteps {
     writes: Vec<PendingWrite>,
     commands: Vec<KubectlStep>,
-    /// By the number of the user action, oldest first.
-    answers: VecDeque<(usize, Arc<CompletedWrite>)>,
+    /// Responses with their user action index, oldest first.
+    responses: VecDeque<(usize, Arc<CompletedWrite>)>,
 }
 
 /// A `request` step.
@@ -55,12 +55,12 @@ impl Run {
     }
 
     /// The response to the `request` user action at this index.
-    pub(in crate::lab) fn answer(&self, action: usize) -> Option<&CompletedWrite> {
-        let mut answers = self.requests.answers.iter().rev();
-        answers.find(|(number, _)| *number == action).map(|(_, answer)| answer.as_ref())
+    pub(in crate::lab) fn response_for(&self, action: usize) -> Option<&CompletedWrite> {
+        let mut responses = self.requests.responses.iter().rev();
+        responses.find(|(number, _)| *number == action).map(|(_, answer)| answer.as_ref())
     }
 
-    /// Begins a `request` or `kubectl` step; any other step is left alone.
+    /// Starts a `request` or `kubectl` step. Ignores other steps.
     pub(super) fn begin_request(&mut self, step: (&Action, &[Object]), action: Option<usize>) {
         if let (Action::Kubectl(kubectl), manifest) = step {
             let text = Str::from(kubectl.line());
@@ -115,10 +115,10 @@ impl Run {
     fn finish_request(&mut self, text: &Str, action: Option<usize>, answer: CompletedWrite) {
         let outcome = answer.error().map_or(Ok("ok".into()), |message| Err(message.into()));
         self.record_command(text, Some(outcome));
-        let answers = &mut self.requests.answers;
-        answers.extend(action.map(|number| (number, Arc::new(answer))));
-        if answers.len() > ANSWERS_MAX {
-            answers.pop_front();
+        let responses = &mut self.requests.responses;
+        responses.extend(action.map(|number| (number, Arc::new(answer))));
+        if responses.len() > MAX_RESPONSES {
+            responses.pop_front();
         }
     }
 

@@ -2,7 +2,7 @@
 
 use prova_kubectl::{Invocation, IoReply, IoRequest};
 use prova_protocol::message::Request;
-use prova_rest::{CompletedWrite, Handled, InFlight, ResponseStream};
+use prova_rest::{CompletedWrite, InFlight, RequestOutcome, ResponseStream};
 use serde_json::Value;
 
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
@@ -15,10 +15,10 @@ use crate::wire::Note;
 use super::Run;
 use super::scheduled_actions::AgendaEntry;
 
-/// How much of a command's output is kept, in bytes; `get --watch` never stops printing.
-const OUTPUT_MAX: usize = 1 << 20;
+/// The limit on retained output, because `get --watch` never stops printing.
+const MAX_OUTPUT_BYTES: usize = 1 << 20;
 
-/// How often a request that hangs is tried again.
+/// The retry interval for a blocked request.
 const RETRY_PERIOD: Span = Span::secs(1);
 
 #[derive(Clone, Debug)]
@@ -26,13 +26,13 @@ pub(super) struct KubectlStep {
     text: Str,
     cause: EventId,
     invocation: Invocation,
-    /// The documents of its manifest.
+    /// The documents in the step's manifest.
     documents: Vec<Value>,
     waits_for: StepWaitState,
     stream: Option<ResponseStream>,
-    /// The pod that the write in flight evicts.
+    /// The target of the in-flight eviction, if any.
     evicts: Option<ObjectKey>,
-    /// The pods whose eviction was refused; each is noted once.
+    /// Pods whose eviction was rejected, so that each is reported only once.
     refused: OrderedSet<ObjectKey>,
     stdout: String,
     stderr: String,
@@ -40,12 +40,12 @@ pub(super) struct KubectlStep {
 
 #[derive(Clone, Debug)]
 enum StepWaitState {
-    Nothing(IoReply),
+    Ready(IoReply),
     Time(SimTime),
     Write(InFlight),
     /// Waits for stream data, until an optional deadline.
     Data(Option<SimTime>),
-    /// A request that hangs: when it is tried next, and when the client gives up.
+    /// A blocked request, with its next retry time and deadline.
     Retry {
         request: Request,
         next: SimTime,
@@ -71,7 +71,7 @@ impl KubectlStep {
                 .iter()
                 .map(|object| original_json(object, has_namespace_flag))
                 .collect(),
-            waits_for: StepWaitState::Nothing(IoReply::Start),
+            waits_for: StepWaitState::Ready(IoReply::Start),
             stream: None,
             evicts: None,
             refused: OrderedSet::new(),
@@ -87,9 +87,9 @@ impl KubectlStep {
     /// Runs until the command blocks. On exit, returns stdout, or stdout and stderr after a failure.
     pub(super) fn advance(&mut self, run: &mut Run) -> Option<Result<Str, Str>> {
         loop {
-            let answer = self.poll_answer(run)?;
+            let answer = self.poll_reply(run)?;
             let step = self.invocation.resume(unix_nanos(run.now()), answer);
-            if self.stdout.len() + self.stderr.len() < OUTPUT_MAX {
+            if self.stdout.len() + self.stderr.len() < MAX_OUTPUT_BYTES {
                 self.stdout.push_str(&step.stdout);
                 self.stderr.push_str(&step.stderr);
             }
@@ -110,24 +110,24 @@ impl KubectlStep {
                 IoRequest::Manifests(file) => {
                     let documents =
                         self.documents.iter().map(|document| (file.clone(), document.clone()));
-                    StepWaitState::Nothing(IoReply::Documents(documents.collect()))
+                    StepWaitState::Ready(IoReply::Documents(documents.collect()))
                 }
-                IoRequest::File(_) | IoRequest::Edit(_) => StepWaitState::Nothing(IoReply::Failed(
+                IoRequest::File(_) | IoRequest::Edit(_) => StepWaitState::Ready(IoReply::Failed(
                     "a step has no input but its manifest".to_owned(),
                 )),
             };
         }
     }
 
-    fn poll_answer(&mut self, run: &mut Run) -> Option<IoReply> {
+    fn poll_reply(&mut self, run: &mut Run) -> Option<IoReply> {
         let now = run.now();
         match &mut self.waits_for {
-            StepWaitState::Nothing(answer) => Some(std::mem::replace(answer, IoReply::Start)),
+            StepWaitState::Ready(answer) => Some(std::mem::replace(answer, IoReply::Start)),
             StepWaitState::Time(until) => (now >= *until).then_some(IoReply::Slept),
             StepWaitState::Write(write) => {
                 let answer = write.poll(&mut run.sim)?;
                 if let Some(pod) = self.evicts.take()
-                    && let Some(reason) = budget_refusal(&answer)
+                    && let Some(reason) = budget_rejection(&answer)
                     && self.refused.insert(pod.clone())
                 {
                     run.sim.note(self.cause, Note::EvictionRefused { pod, why: reason });
@@ -153,42 +153,42 @@ impl KubectlStep {
             StepWaitState::Retry { request, deadline, .. } => {
                 let (request, deadline) = (std::mem::take(request), *deadline);
                 self.waits_for = self.send(run, request, deadline);
-                self.poll_answer(run)
+                self.poll_reply(run)
             }
         }
     }
 
     fn send(&mut self, run: &mut Run, request: Request, deadline: SimTime) -> StepWaitState {
         match prova_rest::handle(run.rest_env(0), &request) {
-            Handled::Response(response) => StepWaitState::Nothing(IoReply::Response(response)),
-            Handled::Refused => StepWaitState::Nothing(IoReply::Refused),
-            Handled::Hangs => {
+            RequestOutcome::Response(response) => StepWaitState::Ready(IoReply::Response(response)),
+            RequestOutcome::Refused => StepWaitState::Ready(IoReply::Refused),
+            RequestOutcome::Hangs => {
                 StepWaitState::Retry { request, next: schedule_wakeup(run, RETRY_PERIOD), deadline }
             }
-            Handled::ResponseStream(head, stream) => {
+            RequestOutcome::ResponseStream(head, stream) => {
                 self.stream = Some(stream);
-                StepWaitState::Nothing(IoReply::Response(head))
+                StepWaitState::Ready(IoReply::Response(head))
             }
-            Handled::Write(write) => match run.submit(&write, self.cause) {
+            RequestOutcome::Write(write) => match run.submit(&write, self.cause) {
                 Ok(in_flight) => {
                     self.evicts = eviction_target(&write);
                     StepWaitState::Write(in_flight)
                 }
-                Err(answer) => StepWaitState::Nothing(response(&answer)),
+                Err(answer) => StepWaitState::Ready(response(&answer)),
             },
         }
     }
 }
 
-/// The pod of a request to the subresource `eviction`.
+/// The target pod of an eviction request.
 fn eviction_target(request: &Request) -> Option<ObjectKey> {
     let path = request.target.split('?').next()?.strip_suffix("/eviction")?;
     let (namespace, name) = path.strip_prefix("/api/v1/namespaces/")?.split_once("/pods/")?;
     Some(ObjectKey::new(namespace, name))
 }
 
-/// Why a disruption budget refused an eviction.
-fn budget_refusal(answer: &CompletedWrite) -> Option<Str> {
+/// The reason a disruption budget rejected an eviction.
+fn budget_rejection(answer: &CompletedWrite) -> Option<Str> {
     let response = answer.response(0).filter(|response| response.status == 429)?;
     let status: Value = serde_json::from_slice(&response.body).ok()?;
     let cause = status["details"]["causes"][0]["message"].as_str();
@@ -199,7 +199,7 @@ fn response(answer: &CompletedWrite) -> IoReply {
     answer.response(0).map_or(IoReply::Refused, IoReply::Response)
 }
 
-/// Makes sure that the run takes a step after `span`, and returns that time.
+/// Schedules a step after `span` and returns its time.
 fn schedule_wakeup(run: &mut Run, span: Span) -> SimTime {
     let at = run.now() + span;
     run.schedule(at, AgendaEntry::Wake);

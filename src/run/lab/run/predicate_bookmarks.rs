@@ -1,4 +1,4 @@
-//! Bookmarks that wait for the first moment at which a predicate holds.
+//! Bookmarks that are set when a predicate first becomes true.
 
 use crate::kernel::SimTime;
 use crate::lab::judge::ExpectationEvaluator;
@@ -14,7 +14,7 @@ use super::Run;
 /// Evaluates each predicate bookmark as an `eventually` expectation, in a separate evaluator.
 #[derive(Clone, Debug)]
 pub(super) struct PendingBookmarks {
-    judge: ExpectationEvaluator,
+    evaluator: ExpectationEvaluator,
     /// The expectation index and bookmark index of each unreached bookmark.
     unreached: Vec<(usize, usize)>,
 }
@@ -22,44 +22,48 @@ pub(super) struct PendingBookmarks {
 impl PendingBookmarks {
     pub(super) fn from_plan(plan: &Plan) -> PendingBookmarks {
         let eventually = |number: usize| {
-            let that = plan.bookmarks[number].first.as_ref()?.value.clone();
-            let spec =
-                Sometime { that, from: Spanned::default(), within: None, note: String::new() };
+            let predicate = plan.bookmarks[number].first.as_ref()?.value.clone();
+            let spec = Sometime {
+                that: predicate,
+                from: Spanned::default(),
+                within: None,
+                note: String::new(),
+            };
             Some((Expectation::Eventually(spec), number))
         };
         let (expectations, numbers): (Vec<_>, Vec<_>) =
             (0..plan.bookmarks.len()).filter_map(eventually).unzip();
         PendingBookmarks {
-            judge: ExpectationEvaluator::new(expectations),
+            evaluator: ExpectationEvaluator::new(expectations),
             unreached: numbers.into_iter().enumerate().collect(),
         }
     }
 
     pub(super) fn needs_details(&self) -> bool {
-        self.judge.needs_details()
+        self.evaluator.needs_details()
     }
 
-    /// The bookmarks that hold from the very beginning, once the clock moves on to `next`.
+    /// Advances to `next` and returns the bookmarks whose predicates hold from the start.
     pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) -> Vec<usize> {
-        let before = self.judge.evaluations();
-        self.judge.advance(next, observation);
+        let before = self.evaluator.evaluations();
+        self.evaluator.advance(next, observation);
         self.reached_since(before)
     }
 
     /// Returns the bookmarks reached by the latest changes.
     pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) -> Vec<usize> {
-        let before = self.judge.evaluations();
-        if !self.unreached.is_empty() && self.judge.is_due(now, observation) {
-            self.judge.look(now, observation);
+        let before = self.evaluator.evaluations();
+        if !self.unreached.is_empty() && self.evaluator.is_due(now, observation) {
+            self.evaluator.look(now, observation);
         }
         self.reached_since(before)
     }
 
     fn reached_since(&mut self, evaluations: u64) -> Vec<usize> {
-        if self.judge.evaluations() == evaluations {
+        if self.evaluator.evaluations() == evaluations {
             return Vec::new();
         }
-        let reached = self.unreached.extract_if(.., |(case, _)| self.judge.has_held(*case));
+        let reached = self.unreached.extract_if(.., |(case, _)| self.evaluator.has_held(*case));
         reached.map(|(_, bookmark)| bookmark).collect()
     }
 }

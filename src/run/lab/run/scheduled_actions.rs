@@ -12,15 +12,15 @@ use super::Run;
 pub(super) enum AgendaEntry {
     /// A `kubectl apply` of the plan, with its index and the start time of the previous one.
     Apply(usize, SimTime),
-    /// A step of the plan, by its number.
+    /// A plan step, by index.
     Step(usize),
     /// A user action, by index.
     Action(usize),
-    /// A bookmark with a time, by its number.
+    /// A timed bookmark, by index.
     Bookmark(usize),
     /// The end or continuation of an earlier step.
     Later(DeferredAction),
-    /// The end of a wait of a `kubectl` step.
+    /// Wakes a waiting `kubectl` step.
     Wake,
 }
 

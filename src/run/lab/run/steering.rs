@@ -1,4 +1,4 @@
-//! Steers a run whose steps and expectations depend on what has happened so far.
+//! Adds steps and replaces expectations while a run is in progress.
 
 use std::sync::Arc;
 
@@ -23,11 +23,11 @@ impl Run {
     /// Switches to the expectations and caveats of `plan`, whose steps must already be executed or scheduled
     /// in this run.
     ///
-    /// A window that has begun already opens on the present state. That gives the verdict of `plan`
-    /// only for what must hold at the end, and for predicates that stay true.
+    /// A window that has already started opens on the current state. The verdict therefore matches that of
+    /// `plan` only for final-state expectations and for predicates that stay true.
     #[doc(hidden)]
     pub fn replace_expectations(&mut self, plan: Arc<Plan>) {
-        self.judge =
+        self.evaluator =
             ExpectationEvaluator::new(plan.expect.iter().map(|spanned| spanned.value.clone()));
         self.plan = plan;
         self.final_report.take();

@@ -10,12 +10,12 @@ use crate::observe::is_system_pod;
 
 const MAX_LISTED_IMAGES: usize = 3;
 
-/// The reasons for which a container waits when its image cannot be pulled.
+/// The container waiting reasons that indicate an image pull failure.
 /// Source: kubernetes/kubernetes:pkg/kubelet/images/types.go.
 const PULL_ERRORS: [&str; 4] =
     ["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName"];
 
-/// Something that the simulation cannot check and the result depends on.
+/// A condition that the result depends on but the simulation cannot verify.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Assumption {
@@ -26,9 +26,9 @@ pub enum Assumption {
         /// The total number of images.
         count: usize,
     },
-    /// Names resolved while the control plane, where CoreDNS may run, was unreachable.
+    /// DNS kept working while the control plane, which may host CoreDNS, was unreachable.
     DnsResolves,
-    /// The servers and disks that volumes name exist, and can be mounted.
+    /// The servers and disks referenced by volumes exist and can be mounted.
     ExternalStorageExists,
 }
 

@@ -1,4 +1,4 @@
-//! The object that an expectation is about.
+//! Finds the object that an expectation refers to.
 
 use crate::api::{Kind, ObjectKey};
 use crate::lab::predicate_evaluation::short_labels::label;
@@ -17,20 +17,20 @@ pub(super) fn subject_of(expectation: &Expectation) -> Option<(Kind, ObjectKey)>
     Some((target.kind, ObjectKey::new(target.namespace.as_str(), target.name.as_str())))
 }
 
-/// The expectation that an object is up at the end.
+/// Builds an expectation that the object is ready at the end.
 pub(super) fn expect_ready((kind, key): &(Kind, ObjectKey)) -> Expectation {
     let (namespace, name) = (key.namespace.to_string(), key.name.to_string());
-    let of = Spanned::bare(ObjectRef { kind: *kind, namespace, name });
-    let that = Predicate::Ready(Replicas { of, replicas: None });
+    let target = Spanned::bare(ObjectRef { kind: *kind, namespace, name });
+    let predicate = Predicate::Ready(Replicas { of: target, replicas: None });
     Expectation::Settles(Sometime {
-        that,
+        that: predicate,
         from: Spanned::default(),
         within: None,
         note: String::new(),
     })
 }
 
-/// The object that a predicate is about, if it is about one.
+/// The object that an expectation refers to, if any.
 pub fn object_of(expectation: &Expectation) -> Option<&ObjectRef> {
     match expectation {
         Expectation::Always(spec) => referenced_object(&spec.that),
@@ -45,7 +45,7 @@ pub fn object_of(expectation: &Expectation) -> Option<&ObjectRef> {
     }
 }
 
-/// The Service whose addresses an expectation is about: `("shop", "web")`.
+/// The namespace and name of the Service whose endpoints an expectation checks.
 pub fn service_of(expectation: &Expectation) -> Option<(&str, &str)> {
     let Expectation::Settles(settles) = expectation else { return None };
     let Predicate::Endpoints(spec) = &settles.that else { return None };
@@ -56,7 +56,7 @@ pub fn service_of(expectation: &Expectation) -> Option<(&str, &str)> {
 /// Reduces a failed `all` or `any` expectation to the deciding part, whose label starts `observed`.
 pub fn narrow_to_deciding_part(expectation: &Expectation, observed: &str) -> Expectation {
     let mut narrowed = expectation.clone();
-    let that = match &mut narrowed {
+    let predicate = match &mut narrowed {
         Expectation::Always(spec) | Expectation::Never(spec) => &mut spec.that,
         Expectation::Eventually(spec) | Expectation::Settles(spec) => &mut spec.that,
         Expectation::Before(_)
@@ -65,8 +65,8 @@ pub fn narrow_to_deciding_part(expectation: &Expectation, observed: &str) -> Exp
         | Expectation::Requests(_)
         | Expectation::Upkeep(_) => return narrowed,
     };
-    if let Some(part) = deciding_part(that, observed).cloned() {
-        *that = part;
+    if let Some(part) = deciding_part(predicate, observed).cloned() {
+        *predicate = part;
     }
     narrowed
 }
@@ -92,7 +92,7 @@ fn referenced_object(predicate: &Predicate) -> Option<&ObjectRef> {
         Predicate::Condition(condition) => Some(&condition.of.value),
         Predicate::Field(field) => Some(&field.of.value),
         Predicate::Data(data) => Some(&data.of.value),
-        Predicate::Event(filter) => filter.about.as_ref().map(|about| &about.value),
+        Predicate::Event(filter) => filter.about.as_ref().map(|target| &target.value),
         Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(referenced_object),
         Predicate::Not(part) => referenced_object(part),
         Predicate::Endpoints(_)

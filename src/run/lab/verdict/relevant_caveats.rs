@@ -18,7 +18,7 @@ pub(super) struct CaveatSelector<'p> {
     deciding: Vec<usize>,
     /// Indices of the caveats that made an expectation inconclusive.
     relevant: OrderedSet<usize>,
-    /// The implicit expectations that failed for certain, by the key of their object.
+    /// The implicit expectations that definitely failed, by object key.
     failed: OrderedMap<ObjectKey, Vec<&'p Expectation>>,
 }
 
@@ -49,9 +49,9 @@ impl<'p> CaveatSelector<'p> {
         if is_broken { VerdictStatus::Failed } else { VerdictStatus::Passed }
     }
 
-    /// The status of an object that is down, given the expectation that it is up.
-    pub(super) fn status_of_down(&mut self, is_up: &Expectation) -> VerdictStatus {
-        if self.is_inconclusive(is_up, true) {
+    /// The verdict status of an unhealthy object, given its readiness expectation.
+    pub(super) fn unhealthy_status(&mut self, expectation: &Expectation) -> VerdictStatus {
+        if self.is_inconclusive(expectation, true) {
             VerdictStatus::Inconclusive
         } else {
             VerdictStatus::Failed
@@ -71,7 +71,7 @@ impl<'p> CaveatSelector<'p> {
 
     /// The caveats to report, deduplicated. `status` is the verdict without them.
     pub(super) fn finish(self, run: &Run, status: VerdictStatus) -> Vec<&'p Caveat> {
-        // Only a run that has failed anyway drops caveats, so dropping one never makes a run pass.
+        // Caveats are dropped only from failed runs, so dropping one never makes a run pass.
         let created =
             run.seen().filter(|_| status == VerdictStatus::Failed).map(CreatedObjects::new);
         let is_irrelevant = |caveat: &Caveat| {
@@ -88,7 +88,7 @@ impl<'p> CaveatSelector<'p> {
         all.filter(|caveat| reported.insert((&caveat.object, &caveat.field, caveat.turn))).collect()
     }
 
-    /// Whether the object of a caveat, or a pod named after it, is down for certain.
+    /// Whether a caveat's object, or a pod named after it, has definitely failed.
     fn has_failed(&self, caveat: &Caveat) -> bool {
         let subject = caveat.subject();
         let from = ObjectKey::new(subject.namespace.as_str(), subject.name.as_str());
@@ -100,7 +100,7 @@ impl<'p> CaveatSelector<'p> {
     }
 }
 
-/// The objects that exist, or did at some time.
+/// All objects that have ever existed in the run.
 struct CreatedObjects<'s> {
     observation: &'s Observation,
     deleted: OrderedSet<(Kind, &'s ObjectKey)>,
@@ -123,8 +123,7 @@ impl<'s> CreatedObjects<'s> {
     }
 }
 
-/// A caveat that leaves the run inconclusive even if everything goes well. It is known before the run
-/// has ended.
+/// Finds a caveat that makes even a successful run inconclusive. Can be called before the run ends.
 #[doc(hidden)]
 pub fn unconditional_caveat(plan: &Plan) -> Option<&Caveat> {
     plan.doubts.iter().filter(|caveat| caveat.turn != CaveatKind::Brings).find(|caveat| {

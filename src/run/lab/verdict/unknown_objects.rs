@@ -1,4 +1,4 @@
-//! Objects that an expectation names and that never existed.
+//! Finds objects that an expectation references but that never existed.
 //!
 //! `check` cannot know what a `kubectl` or `request` step creates, so it accepts every name in the step's
 //! text. An expectation that holds only because it names the wrong object must not pass.

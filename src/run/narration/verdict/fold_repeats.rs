@@ -1,4 +1,5 @@
-//! Folds the repeats of a verdict, so that a chart with one mistake gets a few lines and not hundreds.
+//! Collapses repeated messages in a verdict, so that one mistake in a chart does not produce hundreds of
+//! lines.
 
 use crate::kernel::OrderedMap;
 use crate::lab::Verdict;
@@ -6,28 +7,26 @@ use crate::scenario::caveats::Caveat;
 use crate::texts::verdict::VerdictStatusText;
 use crate::texts::{Key as _, Lang};
 
-/// The maximum number of names in a list.
-const NAMES_MAX: usize = 3;
-/// The maximum error length in characters.
-const ERROR_MAX: usize = 600;
+const MAX_LISTED_NAMES: usize = 3;
+const MAX_ERROR_CHARS: usize = 600;
 
 /// The prefix of kubectl's error for an unknown kind.
 const NO_MAPPING: &str = "resource mapping not found";
 /// The second line of the unknown-kind error.
 const INSTALL_CRDS_HINT: &str = "ensure CRDs are installed first";
 
-/// `a, b, c and 4 more`, of `count` names in all.
+/// Formats a list such as `a, b, c and 4 more`. `count` is the total number of names.
 pub(super) fn format_name_list<'a>(
     names: impl Iterator<Item = &'a str>,
     count: usize,
     lang: Lang,
 ) -> String {
-    let names = names.take(NAMES_MAX).collect::<Vec<_>>().join(", ");
-    if count <= NAMES_MAX {
+    let names = names.take(MAX_LISTED_NAMES).collect::<Vec<_>>().join(", ");
+    if count <= MAX_LISTED_NAMES {
         return names;
     }
     VerdictStatusText::AndMore
-        .fill(lang, &[("names", names), ("count", (count - NAMES_MAX).to_string())])
+        .fill(lang, &[("names", names), ("count", (count - MAX_LISTED_NAMES).to_string())])
 }
 
 /// Groups items by a key, in the order in which the keys first appear.
@@ -43,7 +42,7 @@ fn group_by<T, K: Ord>(items: impl Iterator<Item = T>, key: impl Fn(&T) -> K) ->
     groups
 }
 
-/// One line for all caveats about the same field.
+/// Collapses caveats about the same field into one line.
 pub(super) fn fold_caveats(verdict: &Verdict, lang: Lang) -> Vec<String> {
     let line = |group: Vec<&Caveat>| {
         let objects =
@@ -54,7 +53,7 @@ pub(super) fn fold_caveats(verdict: &Verdict, lang: Lang) -> Vec<String> {
     groups.into_iter().filter_map(line).collect()
 }
 
-/// One line for all errors of a command that differ only in the names they quote.
+/// Collapses errors that differ only in quoted names into one line.
 pub(super) fn fold_errors(joined: &str, lang: Lang) -> Vec<String> {
     let mut errors: Vec<String> = Vec::new();
     for part in joined.split("; ") {
@@ -69,7 +68,7 @@ pub(super) fn fold_errors(joined: &str, lang: Lang) -> Vec<String> {
     let unquoted = |error: &String| error.split('"').step_by(2).collect::<String>();
     let line = |group: Vec<String>| {
         let first = group.first()?;
-        let mut text: String = first.chars().take(ERROR_MAX).collect();
+        let mut text: String = first.chars().take(MAX_ERROR_CHARS).collect();
         if text.len() < first.len() {
             text.push('…');
         }

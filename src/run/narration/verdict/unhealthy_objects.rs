@@ -9,15 +9,16 @@ use crate::texts::verdict::VerdictText;
 use crate::texts::{Key as _, Lang};
 
 /// The maximum number of containers listed per machine.
-const NAMED_MAX: usize = 4;
+const MAX_LISTED_CONTAINERS: usize = 4;
 
 /// `n1: machine is off; 4 of its containers do not run: cache-n1, …`.
 pub(super) fn describe_host_failure(failure: &HostFailure, lang: Lang) -> String {
     match failure {
         HostFailure::Containers { machine, is_off, down } => {
             let key = if *is_off { VerdictText::MachineOff } else { VerdictText::NotRunning };
-            let more = if down.len() > NAMED_MAX { ", …" } else { "" };
-            let named: Vec<&str> = down.iter().take(NAMED_MAX).map(|name| name.as_str()).collect();
+            let more = if down.len() > MAX_LISTED_CONTAINERS { ", …" } else { "" };
+            let named: Vec<&str> =
+                down.iter().take(MAX_LISTED_CONTAINERS).map(|name| name.as_str()).collect();
             let (count, names) = (down.len().to_string(), format!("{}{more}", named.join(", ")));
             key.fill(lang, &[("machine", machine.to_string()), ("count", count), ("names", names)])
         }

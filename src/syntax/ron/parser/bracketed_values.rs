@@ -78,7 +78,7 @@ impl RonParser<'_> {
         self.node(Span::new(open.start, self.last_end()), Value::Map(entries))
     }
 
-    /// `( … )`, with or without a name in front: fields by name, or values in order.
+    /// Parses `( … )` with an optional name, and with named or positional values.
     pub(super) fn tuple_or_struct(&mut self, name: Option<Identifier>) -> Option<SyntaxNode> {
         let start = name.as_ref().map(|name| name.span.start);
         let open = self.enter()?;
@@ -111,11 +111,11 @@ impl RonParser<'_> {
     /// Whether the next tokens are `name:` or a mistyped equivalent.
     fn is_at_field(&self) -> bool {
         let colon = matches!(self.peek_next(), RonTokenKind::Colon);
-        matches!(self.peek(), RonTokenKind::Word(_)) && (colon || self.looks_assigned())
+        matches!(self.peek(), RonTokenKind::Word(_)) && (colon || self.is_at_assignment())
     }
 
     /// Detects `title = "…"`, a mistyped field.
-    fn looks_assigned(&self) -> bool {
+    fn is_at_assignment(&self) -> bool {
         matches!(self.peek_next(), RonTokenKind::Bad)
     }
 
@@ -148,7 +148,7 @@ impl RonParser<'_> {
         entries
     }
 
-    /// `key: value`, the key being the next token.
+    /// Parses `key: value`, starting at the key.
     fn entry(
         &mut self,
         key: String,

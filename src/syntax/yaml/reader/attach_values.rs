@@ -1,4 +1,4 @@
-//! Puts finished values into the list or mapping that is open, and checks keys.
+//! Adds parsed values to the open list or mapping, and validates keys.
 
 use super::{PartialCollection, TreeBuilder, YamlDocument};
 use crate::diagnostic::Diagnostic;

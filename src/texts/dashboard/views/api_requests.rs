@@ -1,4 +1,4 @@
-//! Texts of the view of API requests and their stages.
+//! Texts of the API request view.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

@@ -1,7 +1,6 @@
-//! Texts of the charts, and of an autoscaler's decisions.
+//! Labels for charts and autoscaler decisions.
 
 crate::texts! {
-    /// Titles and labels.
     pub enum ChartLabel {
         Load { tr: "Yük", en: "Load" },
         Answered { tr: "Yanıtlanan", en: "Answered" },
@@ -78,7 +77,6 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The causes of a decision.
     pub enum ScalingCauseText {
         Utilization {
             tr: "{metric} kullanımı, resources.requests değerine oranla {value}; hedef {target}",

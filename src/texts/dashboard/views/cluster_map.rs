@@ -1,4 +1,4 @@
-//! Texts of the cluster map's boxes and of the detail page of a process.
+//! Labels for the cluster map and the process detail page.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 
@@ -17,7 +17,7 @@ pub const HINT: LocalizedText = LocalizedText {
 };
 
 crate::texts! {
-    /// The map of machines without Kubernetes.
+    /// Map labels for machines without Kubernetes.
     pub enum ManualHostsText {
         Summary {
             tr: "Kubernetes yok · insan eliyle {actions} işlem · {minutes} dk kesinti · sipariş alan veritabanı: {databases}",

@@ -1,4 +1,4 @@
-//! Texts of the view of controllers and their work queues.
+//! Texts of the controllers view.
 
 use crate::texts::LocalizedText;
 

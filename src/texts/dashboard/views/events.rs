@@ -1,4 +1,4 @@
-//! Texts of the event log and of the detail page of a fact.
+//! Texts of the event log and the fact detail page.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

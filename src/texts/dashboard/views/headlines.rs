@@ -3,7 +3,7 @@
 //! On the reference screen, the first sentence may use 62 columns and the second 77.
 
 crate::texts! {
-    /// The headlines of the log, the objects, the details and the causes.
+    /// Headlines for the log, object, detail and cause views.
     pub enum ViewHeadline {
         AwaitingAnswers { tr: "Sorular yanıtınızı bekliyor.", en: "The questions are waiting for your answers." },
         FirstCause { tr: "İlk neden: {what}", en: "First cause: {what}" },
@@ -47,7 +47,6 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The headline of the scheduler view.
     pub enum SchedulerHeadline {
         NoScheduler { tr: "Çalışan zamanlayıcı yok; yeni podlar düğüm bekler.", en: "No scheduler is running, so new pods wait for a node." },
         Waits { tr: "{pod} düğüm bekliyor.", en: "{pod} is waiting for a node." },
@@ -62,7 +61,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The headline of the network view, and the state of each traffic.
+    /// The network view's headline and the status of each traffic source.
     pub enum TrafficHeadline {
         Served { tr: "İstekler yerine ulaşıyor.", en: "Requests are getting through." },
         Fails { tr: "{client}: istekler {service} servisinde kayboluyor.", en: "{client}: requests are failing at {service}." },

@@ -1,4 +1,4 @@
-//! Texts of the view of messages between processes.
+//! Texts of the inter-process message view.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

@@ -1,4 +1,4 @@
-//! Texts of the metrics view: its name and its figures.
+//! Texts of the metrics view.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

@@ -2,7 +2,7 @@
 //! point of view.
 
 crate::texts! {
-    /// The lanes, the arrows and the headline.
+    /// Lane labels, arrow labels and headlines.
     pub enum ObjectHistoryText {
         Headline { tr: "{object} için kim kime ne dedi?", en: "Who told whom what about {object}?" },
         Hidden {

@@ -1,4 +1,4 @@
-//! Texts of the view of the scheduler's decisions.
+//! Texts of the scheduler view.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

@@ -11,7 +11,6 @@ pub const HINT: LocalizedText = LocalizedText {
 };
 
 crate::texts! {
-    /// The verdict on the map and in its view.
     #[non_exhaustive]
     pub enum VerdictViewText {
         NotYet { tr: "Sonuç, koşunun sonunda verilir. Sona gitmek için End tuşuna basın.", en: "The verdict is given at the end of the run. The End key goes there." },

@@ -184,7 +184,7 @@ fn text(args: &Value, field: &str) -> String {
     value.as_str().unwrap_or("").to_owned()
 }
 
-/// The value with every `{"repeat": text, "n": times}` in it written out.
+/// Expands every `{"repeat": text, "n": times}` in the value.
 pub(super) fn expand_repeats(value: &Value) -> Value {
     if let (Some(text), Some(times)) = (value["repeat"].as_str(), value["n"].as_u64()) {
         return Value::String(text.repeat(usize::try_from(times).unwrap_or(0)));

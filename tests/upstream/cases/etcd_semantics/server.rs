@@ -18,7 +18,7 @@ use crate::etcd_harness::EtcdHarness;
 /// Spare hosts for members that a case adds.
 const SPARES: usize = 2;
 
-/// A member changes its cluster only when its peers have been connected for 5 s.
+/// A member accepts membership changes only after its peers have been connected for 5 s.
 const HEALTHY_AFTER_MS: u64 = 5500;
 
 struct CaseWatch {
@@ -38,7 +38,7 @@ pub(super) struct ReplayServer {
 }
 
 impl ReplayServer {
-    /// A fresh server of one member.
+    /// Starts a single-member cluster.
     pub(super) fn new(flags: &[Value]) -> Result<Self, String> {
         let mut config = EtcdConfig::default();
         for flag in flags.iter().filter_map(Value::as_str) {
@@ -95,7 +95,6 @@ impl ReplayServer {
         found.map(|(_, index)| *index).ok_or_else(|| format!("no member {name}"))
     }
 
-    /// The leases granted so far.
     pub(super) fn leases(&self) -> &[LeaseId] {
         &self.leases
     }
@@ -158,7 +157,6 @@ impl ReplayServer {
         Ok(json!({"ok": true}))
     }
 
-    /// Whether a member's process has ended by itself.
     pub(super) fn has_exited(&mut self, name: Option<&str>) -> Result<Value, String> {
         self.sleep(3000);
         Ok(json!({"exited": self.harness.member(self.member(name)?).is_removed()}))
@@ -186,7 +184,7 @@ impl ReplayServer {
         }))
     }
 
-    /// Stops a member's process for a while, or until the dialogue resumes it.
+    /// Pauses a member for a given time, or until it is resumed.
     pub(super) fn pause(&mut self, args: &Value) -> Result<Value, String> {
         let slot = self.slot(args["member"].as_str())?;
         self.harness.sim.pause(slot);
@@ -206,14 +204,14 @@ impl ReplayServer {
         Ok(json!({"ok": true}))
     }
 
-    /// Kills a member for good, or until `restart` names it.
+    /// Kills a member. It stays down until `restart`.
     pub(super) fn kill(&mut self, name: Option<&str>) -> Result<Value, String> {
         let slot = self.slot(name)?;
         self.harness.sim.crash(slot);
         Ok(json!({"ok": true}))
     }
 
-    /// Cuts the named members off from the others.
+    /// Isolates the named members from the others.
     pub(super) fn partition(&mut self, args: &Value) -> Result<Value, String> {
         let names = args["members"].as_array().ok_or("partition needs members")?;
         let indices: Result<Vec<usize>, String> =

@@ -104,7 +104,6 @@ fn txn(r: &TxnResponse, leases: &Leases) -> Value {
     })
 }
 
-/// A response on a watch stream.
 pub(super) fn watch(response: &WatchResponse, leases: &Leases) -> Value {
     let mut json = json!({"revision": response.revision});
     if response.created {

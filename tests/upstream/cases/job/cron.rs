@@ -11,7 +11,7 @@ use super::super::case::{check_eq, text_or};
 use super::super::fixtures::{list, text};
 use super::{NOW, time_at};
 
-/// `2016-05-19T10:00:00Z`.
+/// Parses a timestamp such as `2016-05-19T10:00:00Z`.
 fn parse_time(value: &Value) -> Option<UnixSeconds> {
     let text = value.as_str()?;
     let part = |range: std::ops::Range<usize>| text.get(range)?.parse::<i64>().ok();

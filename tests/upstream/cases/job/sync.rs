@@ -68,7 +68,6 @@ fn initial_status(input: &Value) -> JobStatus {
     status
 }
 
-/// The pods that the counts of a case describe.
 fn pods_from_counts(input: &Value) -> Vec<Arc<Pod>> {
     let count = |field: &str| usize::try_from(int(&input[field])).unwrap_or(0);
     let groups = [
@@ -94,7 +93,6 @@ fn pods_from_counts(input: &Value) -> Vec<Arc<Pod>> {
     pods
 }
 
-/// A pod that a case describes field by field.
 fn parse_pod(index: u64, raw: &Value) -> Pod {
     let phase = serde_json::from_value(raw["phase"].clone()).unwrap_or_default();
     let mut pod = pod(index, phase, raw["index"].as_str());
@@ -129,7 +127,7 @@ fn parse_pod(index: u64, raw: &Value) -> Pod {
     pod
 }
 
-/// The pods that a case counts, lists with their indexes, or describes.
+/// All pods of a case, whether given as counts, indexes or full descriptions.
 fn all_pods(input: &Value) -> Vec<Arc<Pod>> {
     let mut all = pods_from_counts(input);
     for raw in pods(&input["pods_with_indexes"]) {

@@ -9,7 +9,7 @@ use kube::config::Kubeconfig;
 use kube::{Api, Client, Config};
 use tempfile::TempDir;
 
-/// A paused cluster, which ends with the test.
+/// A paused cluster that shuts down when the test ends.
 struct Prova(Child, TempDir);
 
 impl Prova {

@@ -1,4 +1,4 @@
-//! Builds the components layer: what the controller manager and the scheduler do now.
+//! Builds the components layer, which shows the current activity of the controller manager and the scheduler.
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::cluster::{ActorRole, ElectionGroup};

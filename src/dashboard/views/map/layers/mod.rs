@@ -1,12 +1,12 @@
-//! The map's layers: chooses the subject and builds the one layer that is shown.
+//! Selects and builds the visible map layer.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
-//! | `scenario_subject` | what a scenario is about |
-//! | `components` `pod_birth` | the programs of Kubernetes; the steps of a new pod |
+//! | `scenario_subject` | infers a scenario's topic |
+//! | `components` `pod_birth` | Kubernetes components and pod startup steps |
 //! | `services` | Services, their clients and their endpoints |
 //! | `configuration` | ConfigMaps and Secrets, and the pods that use them |
-//! | `volumes` `written_data` | claims and disks; what became of written data |
+//! | `volumes` `written_data` | claims, disks and data loss tracking |
 
 mod components;
 mod configuration;
@@ -33,7 +33,7 @@ pub(super) type HeadlineText = (String, String);
 /// Problems that can exist while all nodes and pods are healthy. They are reported even if their layer is
 /// hidden.
 #[derive(Debug, Default)]
-pub(super) struct Concerns {
+pub(super) struct LayerProblems {
     /// Written files that their pods can no longer read.
     pub(super) data: Option<HeadlineText>,
     /// Orders that the databases have lost.
@@ -58,24 +58,24 @@ pub(super) fn build_layer(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
     selected: Option<LayerKind>,
-) -> (Layer, Concerns) {
+) -> (Layer, LayerProblems) {
     let writes = written_data::written_files(cx, cluster.is_crowded());
     let (service, is_service_stranded) = services::describe_empty_service(cx, cluster).unzip();
-    let mut concerns = Concerns {
+    let mut problems = LayerProblems {
         data: written_data::describe_lost_files(cx, &writes),
         orders: written_data::describe_lost_orders(cx),
         service,
         is_service_stranded: is_service_stranded == Some(true),
         configuration: None,
     };
-    let subject = selected.unwrap_or_else(|| choose_topic(cx, cluster, &concerns));
+    let subject = selected.unwrap_or_else(|| choose_topic(cx, cluster, &problems));
     let mut nodes = Vec::new();
     let mut chains = match subject {
-        LayerKind::Machines => return (Layer::Machines, concerns),
+        LayerKind::Machines => return (Layer::Machines, problems),
         LayerKind::Components => {
             return (
                 Layer::Components(Box::new(components::build_components(cx, cluster))),
-                concerns,
+                problems,
             );
         }
         LayerKind::Services => {
@@ -83,7 +83,7 @@ pub(super) fn build_layer(
             services::build_chains(cx, cluster)
         }
         LayerKind::Configuration => {
-            configuration::build_chains(cx, cluster, &mut concerns.configuration)
+            configuration::build_chains(cx, cluster, &mut problems.configuration)
         }
         LayerKind::Volumes => volumes::build_chains(cx, cluster, &writes),
     };
@@ -91,17 +91,21 @@ pub(super) fn build_layer(
     let is_unused =
         subject == LayerKind::Configuration && chains.iter().all(|chain| chain.sinks.is_empty());
     if selected.is_none() && (chains.is_empty() || is_unused) {
-        return (Layer::Machines, concerns);
+        return (Layer::Machines, problems);
     }
     let omitted = chains.len().saturating_sub(CHAINS_MAX);
     if omitted > 0 {
         chains.sort_by_key(|chain: &Chain| std::cmp::Reverse(chain.state()));
         chains.truncate(CHAINS_MAX);
     }
-    (Layer::Chains(Chains { subject, all: chains, hidden: omitted, nodes }), concerns)
+    (Layer::Chains(Chains { subject, all: chains, hidden: omitted, nodes }), problems)
 }
 
-fn choose_topic(cx: &ViewContext<'_>, cluster: &ClusterPicture, concerns: &Concerns) -> LayerKind {
+fn choose_topic(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    problems: &LayerProblems,
+) -> LayerKind {
     if cluster.is_crowded() {
         return LayerKind::Machines;
     }
@@ -127,11 +131,11 @@ fn choose_topic(cx: &ViewContext<'_>, cluster: &ClusterPicture, concerns: &Conce
     let unschedulable = cluster.waiting.iter().filter(|pod| pod.lack == PendingReason::Match);
     let stuck = broken.map(|pod| &pod.target).chain(unschedulable.map(|pod| &pod.target));
     let stuck: Vec<&Pod> = stuck.filter_map(|target| target_pod(cx, target)).collect();
-    if concerns.data.is_some() || stuck.iter().any(|pod| volumes::is_waiting_for_claim(cx, pod)) {
+    if problems.data.is_some() || stuck.iter().any(|pod| volumes::is_waiting_for_claim(cx, pod)) {
         LayerKind::Volumes
     } else if stuck.iter().any(|pod| configuration::has_missing_config(cx, pod)) {
         LayerKind::Configuration
-    } else if concerns.is_service_stranded && stuck.is_empty() && planned == LayerKind::Machines {
+    } else if problems.is_service_stranded && stuck.is_empty() && planned == LayerKind::Machines {
         LayerKind::Services
     } else {
         planned

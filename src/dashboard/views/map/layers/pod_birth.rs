@@ -1,4 +1,4 @@
-//! Follows one pod from its workload to its Service's endpoints.
+//! Tracks a pod's startup, from its workload's creation until it becomes a Service endpoint.
 
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Service, Str};
 use crate::dashboard::page_model::Target;
@@ -168,7 +168,7 @@ fn current_step(cx: &ViewContext<'_>, pod: &Pod) -> Option<Step> {
         pod.status.container_statuses.iter().filter_map(|status| status.state.waiting.as_ref());
     let has_image =
         reasons.into_iter().any(|waiting| waiting.reason.starts_with("CreateContainer"))
-            || runtime.is_some_and(|runtime| !runtime.runs_of(pod).is_empty());
+            || runtime.is_some_and(|runtime| !runtime.container_runs(pod).is_empty());
     Some(match state.map(|(_, state)| state) {
         None => Step::Kubelet,
         Some(PodActivity::Rests) if has_image => Step::Started,

@@ -1,4 +1,4 @@
-//! Decides what a scenario is about from its steps, expectations, bookmarks and clients.
+//! Infers a scenario's topic from its steps, expectations, bookmarks and clients.
 //!
 //! Each of them votes for a topic. A step weighs more than a check, because the user watches the steps. Ties
 //! go to the machines layer, so the map shows no extra layer unless one is needed.

@@ -25,7 +25,7 @@ const SERVICES_MAX: usize = 200;
 /// The maximum number of endpoints examined per Service.
 const ENDPOINTS_MAX: usize = 200;
 const UNSELECTED_PODS_MAX: usize = 3;
-/// The pods of a Service that is younger than this may not have been applied yet.
+/// The time allowed for a new Service's pods to be created.
 const NEW_SERVICE_GRACE: Span = Span::secs(2);
 
 fn application_services<'s>(cx: &ViewContext<'s>) -> impl Iterator<Item = &'s Service> + use<'s> {
@@ -112,7 +112,7 @@ fn format_labels<'l>(labels: impl Iterator<Item = (&'l Str, &'l Str)>) -> String
 fn service_chain(cx: &ViewContext<'_>, cluster: &ClusterPicture, service: &Service) -> Chain {
     let (key, spec, lang) = (service.metadata.key(), &service.spec, cx.lang);
     let mut lines = vec![display_key(&key)];
-    // Each label has a line, so that a typo at its end is not cut off.
+    // Put each label on its own line, so that truncation does not hide a typo.
     if spec.selector.len() == 1 {
         lines.push("selector:".to_owned());
     }
@@ -175,7 +175,7 @@ fn client_tiles(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<Tile> {
             PictureLabel::Rate
                 .fill(cx.lang, &[("rate", number_format::rate(cx.lang, traffic.rate()))])
         };
-        // An order may pass this Service and fail at a later one.
+        // An order request may succeed at this Service and fail downstream.
         let is_closed = state == ElementState::Idle
             || state == ElementState::Lost && traffic.client().through.is_empty();
         let link = if is_closed { WireState::Closed } else { WireState::Open };

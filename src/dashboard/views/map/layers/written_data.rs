@@ -22,11 +22,11 @@ const WRITES_MAX: usize = 64;
 pub(super) enum BackingStore {
     /// The container's own file system.
     Container,
-    /// An `emptyDir`, by the volume's name.
+    /// The name of an `emptyDir` volume.
     EmptyDir(Str),
-    /// A `hostPath`, by the path on the machine.
+    /// The path of a `hostPath` volume.
     HostPath(String),
-    /// An `nfs` volume, by its server.
+    /// The server of an `nfs` volume.
     Server(String),
     Claim(ObjectKey),
 }
@@ -86,12 +86,12 @@ pub(super) struct WrittenFile<'s> {
     pub(super) outcome: FileOutcome,
 }
 
-/// All written files. A large cluster is searched only if its scenario writes any.
+/// A large cluster is searched only if its scenario writes files.
 pub(super) fn written_files<'s>(cx: &ViewContext<'s>, is_large: bool) -> Vec<WrittenFile<'s>> {
     if is_large && !cx.run.plan().steps.iter().any(|step| step.action.value.word() == "write") {
         return Vec::new();
     }
-    // Writing a file again replaces it.
+    // Keep only the latest write to each file.
     let mut latest: OrderedMap<(&ObjectKey, &str), FactId> = OrderedMap::new();
     for (id, fact) in cx.seen.facts.iter() {
         if let FactKind::Noted(Note::Fault { name: "write", target, pods, .. }) = &fact.what

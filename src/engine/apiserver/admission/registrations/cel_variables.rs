@@ -123,7 +123,7 @@ fn to_cel_value(call: &Attributes<'_>, object: &Object) -> Value {
         let mut json = object.to_json();
         add_pod_defaults(&mut json);
         if object.kind() == Kind::Pod {
-            // A default of pods, not of their templates. Source: `SetDefaults_Pod`.
+            // This default applies to pods but not to pod templates. Source: `SetDefaults_Pod`.
             if let Some(spec) = json["spec"].as_object_mut() {
                 spec.entry("enableServiceLinks").or_insert(json!(true));
             }
@@ -142,8 +142,8 @@ fn to_cel_value(call: &Attributes<'_>, object: &Object) -> Value {
 /// Adds the pod defaults that Prova does not store. For example, without a `securityContext`,
 /// `has(spec.securityContext.runAsUser)` must be false and not an error.
 ///
-/// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_PodSpec` `SetDefaults_Container`;
-/// a structure that is not behind a pointer is always there (kubernetes/apimachinery:pkg/runtime/converter.go).
+/// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_PodSpec` `SetDefaults_Container`.
+/// Non-pointer structs are always serialized (kubernetes/apimachinery:pkg/runtime/converter.go).
 fn add_pod_defaults(json: &mut Json) {
     let Some(fields) = json.as_object_mut() else { return };
     if fields.get("containers").is_some_and(Json::is_array) {

@@ -107,7 +107,7 @@ impl ResourceMatchRule {
     /// Simplified: each kind has one version, so an `Equivalent` rule matches any version but never an older
     /// API group.
     fn matches(&self, call: &Attributes<'_>, is_exact: bool) -> bool {
-        let has = |patterns: &[Str], value: &str| {
+        let matches_any = |patterns: &[Str], value: &str| {
             patterns.iter().any(|pattern| pattern == "*" || pattern == value)
         };
         let kind = call.kind;
@@ -125,9 +125,9 @@ impl ResourceMatchRule {
                 && (subresource == "*" || subresource == call.subresource)
         };
         in_scope
-            && has(&self.operations, operation)
-            && has(&self.api_groups, kind.group())
-            && (!is_exact || has(&self.api_versions, version))
+            && matches_any(&self.operations, operation)
+            && matches_any(&self.api_groups, kind.group())
+            && (!is_exact || matches_any(&self.api_versions, version))
             && self.resources.iter().any(resource)
             && (self.resource_names.is_empty() || self.resource_names.contains(&call.key.name))
     }

@@ -2,7 +2,7 @@
 //!
 //! They are parsed again only when one of them changes.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `match_constraints` | match constraints |
 //! | `cel_variables` | the variables of CEL expressions |
@@ -107,7 +107,7 @@ fn as_stored(object: &Object) -> Option<&Unstructured> {
     if let Object::Stored(stored) = object { Some(stored) } else { None }
 }
 
-/// The items of a list that may be missing.
+/// Treats a missing list as empty.
 fn items(list: Option<&Value>) -> impl Iterator<Item = &Value> {
     list.and_then(Value::as_array).into_iter().flatten()
 }

@@ -180,7 +180,6 @@ impl RegisteredWebhook {
     }
 }
 
-/// The ready endpoints behind a port of a Service, each with its node.
 fn ready_endpoints(
     call: &Attributes<'_>,
     service: &ObjectKey,

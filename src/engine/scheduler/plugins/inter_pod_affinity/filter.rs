@@ -32,7 +32,7 @@ pub struct AffinityFilterState {
     existing_anti_domains: TopologyDomains,
 }
 
-/// A set of topology domains: for each key that has any, whether each of its values is in the set.
+/// A set of topology domains, stored as a flag per value for each key.
 #[derive(Clone, Debug, Default)]
 struct TopologyDomains(Vec<(KeyId, Vec<bool>)>);
 
@@ -41,7 +41,7 @@ impl TopologyDomains {
     fn add(&mut self, snapshot: &Snapshot, class: &AffinityClass, key: KeyId) {
         let existing = self.0.iter().position(|(existing, _)| *existing == key);
         let mut marks = existing.map(|index| self.0.swap_remove(index).1).unwrap_or_default();
-        for (value, _) in snapshot.values_of(class, key) {
+        for (value, _) in snapshot.topology_counts(class, key) {
             if marks.len() <= value.index() {
                 marks.resize(value.index() + 1, false);
             }
@@ -55,11 +55,11 @@ impl TopologyDomains {
     }
 
     /// The keys for which `node` is in one of the domains.
-    fn keys_with(&self, node: &NodeInfo) -> impl Iterator<Item = KeyId> {
-        let has = |(key, marks): &&(KeyId, Vec<bool>)| {
+    fn matching_keys(&self, node: &NodeInfo) -> impl Iterator<Item = KeyId> {
+        let contains_node = |(key, marks): &&(KeyId, Vec<bool>)| {
             marks.get(node.value(*key).index()).is_some_and(|is_in| *is_in)
         };
-        self.0.iter().filter(has).map(|(key, _)| *key)
+        self.0.iter().filter(contains_node).map(|(key, _)| *key)
     }
 }
 
@@ -152,12 +152,12 @@ impl FilterPlugin for InterPodAffinity {
         let plugin = PluginId::InterPodAffinity;
         let has_key = |key: &KeyId| node.value(*key) != ValueId::MISSING;
         let in_domain =
-            |key: &KeyId| state.affinity_domains.keys_with(node).any(|other| other == *key);
+            |key: &KeyId| state.affinity_domains.matching_keys(node).any(|other| other == *key);
         let first = state.affinity_domains.is_empty() && state.may_be_first;
         if !state.affinity_keys.iter().all(|key| has_key(key) && (first || in_domain(key))) {
             return Err(FilterRejection::unresolvable(plugin, FilterReason::Plain(NO_AFFINITY)));
         }
-        let contains = |domains: &TopologyDomains| domains.keys_with(node).next().is_some();
+        let contains = |domains: &TopologyDomains| domains.matching_keys(node).next().is_some();
         if contains(&state.anti_domains) {
             return Err(FilterRejection::unschedulable(plugin, FilterReason::Plain(ANTI_AFFINITY)));
         }

@@ -29,7 +29,7 @@ impl AffinityScoreState {
         let key = snapshot.topology_key(&term.topology_key);
         let existing = self.keys.iter().position(|(existing, _)| *existing == key);
         let mut values = existing.map(|index| self.keys.swap_remove(index).1).unwrap_or_default();
-        for (value, pods) in snapshot.values_of(class, key) {
+        for (value, pods) in snapshot.topology_counts(class, key) {
             if values.len() <= value.index() {
                 values.resize(value.index() + 1, 0);
             }

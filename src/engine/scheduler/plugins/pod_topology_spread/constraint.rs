@@ -33,7 +33,7 @@ pub(super) struct SpreadConstraint {
     pub(super) max_skew: i64,
     pub(super) key: KeyId,
     pub(super) is_hostname: bool,
-    /// The pods that count; none when the selector is missing or empty, which counts nothing.
+    /// The pods to count. `None` if the selector is missing or empty, in which case no pods are counted.
     pub(super) group: Option<GroupId>,
     pub(super) matches_itself: bool,
     pub(super) min_domains: i64,
@@ -41,12 +41,12 @@ pub(super) struct SpreadConstraint {
     honors_taints: bool,
 }
 
-/// Pods by topology value.
+/// Pod counts per topology domain.
 #[derive(Clone, Debug)]
 pub(super) struct Domains {
     /// Matching pods, by value.
     pub(super) pods: Vec<u32>,
-    /// Whether some counted node has the value.
+    /// Whether any eligible node has each value.
     pub(super) present: Vec<bool>,
 }
 
@@ -135,7 +135,7 @@ fn merged_selector(constraint: &TopologySpreadConstraint, pod: &Pod) -> Option<L
 }
 
 impl SpreadConstraint {
-    /// Whether the pods of a node count for this constraint of this pod.
+    /// Whether the node passes the constraint's node inclusion policies.
     fn includes_node(&self, pod: &Pod, required: &RequiredNodeAffinity, node: &NodeInfo) -> bool {
         let Some(labels) = node.labels() else { return false };
         if self.honors_affinity && !required.matches(&node.name, labels) {

@@ -1,8 +1,8 @@
 //! `PodTopologySpread`: spreads pods evenly over zones, hosts, or the values of any node label.
 //!
-//! `DoNotSchedule` constraints rule nodes out (`filter`), `ScheduleAnyway` ones only count in the
-//! score (`score`). A pod without constraints of its own that belongs to a Service or a ReplicaSet
-//! gets the system's two defaults.
+//! `DoNotSchedule` constraints filter nodes (`filter`), and `ScheduleAnyway` constraints score them
+//! (`score`). A pod that has no constraints and belongs to a Service or ReplicaSet gets the two system
+//! defaults.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/podtopologyspread.
 
 mod constraint;
@@ -18,7 +18,7 @@ use crate::api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
 #[doc(hidden)]
 pub use crate::aliases::scheduler_plugins_pod_topology_spread::*;
 
-/// A hard constraint is broken.
+/// The node violates a hard constraint.
 pub const NO_MATCH: &str = "node(s) didn't match pod topology spread constraints";
 /// The node lacks a topology key of a hard constraint.
 pub const NO_LABEL: &str =
@@ -30,8 +30,8 @@ pub struct PodTopologySpread {
     ///
     /// Default: hostname 3, zone 5.
     pub default_constraints: Vec<(Str, i32)>,
-    /// Whether the defaults are the system's own: then a node without a zone label still counts
-    /// for the spreading over hosts.
+    /// Whether the system defaults are in use. If so, nodes without a zone label still count for hostname
+    /// spreading.
     pub system_defaulted: bool,
 }
 

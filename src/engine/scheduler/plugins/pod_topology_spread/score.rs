@@ -1,4 +1,4 @@
-//! Soft constraints: scores a node higher the fewer matching pods its domains have.
+//! Soft constraints: prefers nodes whose domains have fewer matching pods.
 
 use crate::api::node_selector::RequiredNodeAffinity;
 use crate::scheduler::cluster_snapshot::Snapshot;
@@ -14,7 +14,7 @@ use super::constraint::{SpreadConstraint, WhenUnsatisfiable};
 #[derive(Clone, Debug)]
 pub struct ScoreState {
     constraints: Vec<WeightedConstraint>,
-    /// Whether a node that lacks a topology key is left out.
+    /// Whether nodes that lack a topology key are ignored.
     all_keys: bool,
 }
 
@@ -26,7 +26,7 @@ struct WeightedConstraint {
     weight: f64,
 }
 
-/// The score of a node that does not take part.
+/// The sentinel score of an ignored node.
 const IGNORED: i64 = -1;
 
 impl ScorePlugin for PodTopologySpread {
@@ -152,8 +152,8 @@ fn count_domains(
     u32::try_from(count).unwrap_or(u32::MAX)
 }
 
-/// The natural logarithm of a positive whole number, from basic operations only: the library's
-/// own differs in its last bit between platforms.
+/// The natural logarithm of a positive integer. Uses only basic arithmetic, because the standard library's
+/// result can differ in the last bit between platforms.
 fn natural_logarithm(number: u32) -> f64 {
     const LN_2: f64 = std::f64::consts::LN_2;
     let mut mantissa = f64::from(number);
@@ -177,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn logarithms_agree_with_the_tables() {
+    fn natural_logarithm_matches_reference_values() {
         for (number, expected) in [
             (1, 0.0),
             (2, std::f64::consts::LN_2),

@@ -7,8 +7,8 @@ use crate::texts::diagnostics::schema_mismatch;
 
 /// Requires `name` or `generateName`.
 pub(in super::super) fn check_name(root: &SyntaxNode, cx: &mut DeserializeContext<'_>) {
-    let has = |field| root.at(&["metadata", field]).is_some();
-    if has("name") || has("generateName") {
+    let has_field = |field| root.at(&["metadata", field]).is_some();
+    if has_field("name") || has_field("generateName") {
         return;
     }
     let metadata = root.entry("metadata").map(|entry| entry.key_span);

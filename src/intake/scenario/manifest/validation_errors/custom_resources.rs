@@ -99,12 +99,12 @@ fn unknown_field(
 ) -> Diagnostic {
     let kind = item.object.kind();
     let (owner, field) = path.rsplit_once('.').unwrap_or(("", path));
-    let known = schema_field_names(definition, kind, owner);
+    let field_names = schema_field_names(definition, kind, owner);
     let location = cx.place(FieldLocation::find(&item.node, path).key_span());
     Diagnostic::error(&schema_mismatch::UNKNOWN_FIELD, location)
         .arg("owner", if owner.is_empty() { kind.name() } else { owner })
         .arg("field", field)
-        .suggest(nearest(field, known))
+        .suggest(nearest(field, field_names))
 }
 
 /// The field names that the CRD defines at a path such as `spec.rules[0]`.
@@ -123,8 +123,8 @@ fn schema_field_names<'d>(definition: &'d Unstructured, kind: Kind, path: &str) 
             schema = schema.and_then(|schema| schema.get("items"));
         }
     }
-    let known = schema.and_then(|schema| schema.get("properties")?.as_object());
-    known.into_iter().flatten().map(|(name, _)| name.as_str()).collect()
+    let properties = schema.and_then(|schema| schema.get("properties")?.as_object());
+    properties.into_iter().flatten().map(|(name, _)| name.as_str()).collect()
 }
 
 #[cfg(test)]

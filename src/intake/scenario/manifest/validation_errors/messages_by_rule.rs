@@ -257,11 +257,11 @@ fn request_over_limit(
     let (request, limit) =
         (resources.at(&["requests", resource]), resources.at(&["limits", resource]));
     let (Some(request), Some(limit)) = (request, limit) else { return Vec::new() };
-    let over = Diagnostic::error(&api_validation::REQUEST_OVER_LIMIT, cx.place(request.span))
+    let diagnostic = Diagnostic::error(&api_validation::REQUEST_OVER_LIMIT, cx.place(request.span))
         .arg("path", format!("{}.{resource}", issue.field.path))
         .arg("request", issue.value())
         .arg("limit", max);
-    vec![over.also(cx.place(limit.span), SecondaryLabel::LimitHere)]
+    vec![diagnostic.also(cx.place(limit.span), SecondaryLabel::LimitHere)]
 }
 
 fn host_port_mismatch(
@@ -398,10 +398,11 @@ fn unknown_volume(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) ->
     let spec = FieldLocation::find(issue.root, spec);
     let volumes = spec.node().and_then(|spec| spec.get("volumes"));
     let volumes = volumes.map(SyntaxNode::items).unwrap_or_default();
-    let known: Vec<&str> = volumes.iter().filter_map(|node| node.get("name")?.text()).collect();
+    let candidates: Vec<&str> =
+        volumes.iter().filter_map(|node| node.get("name")?.text()).collect();
     let value = issue.value();
     let bad = Diagnostic::error(&api_validation::UNKNOWN_VOLUME, issue.location(cx));
-    vec![bad.arg("name", value.as_str()).suggest(nearest(&value, known))]
+    vec![bad.arg("name", value.as_str()).suggest(nearest(&value, candidates))]
 }
 
 fn forbidden_init_field(

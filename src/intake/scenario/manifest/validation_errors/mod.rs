@@ -3,7 +3,7 @@
 //! The rules are defined only in [`crate::api::validation`]. This module maps each error's field path to a
 //! source location and localizes its message.
 //!
-//! | file | what lives there |
+//! | File | Contents |
 //! |---|---|
 //! | `enum_values` | invalid enum values |
 //! | `custom_resources` | violations of a CustomResourceDefinition |
@@ -65,7 +65,7 @@ fn readable_json(
     let rules = cx.rules.take();
     let json: Option<serde_json::Value> = deserializer::read(root, row.kind, cx);
     cx.rules = rules;
-    // A map with a key that is no text cannot be read at all; these kinds have little else.
+    // A map with a non-string key is unreadable, and these kinds have few other fields.
     let is_flat = ["ConfigMap", "Secret"].contains(&row.kind);
     let mut json = json.or_else(|| is_flat.then(|| serde_json::Map::new().into()))?;
     restore_map_keys((row.kind, root), &mut json);
@@ -98,7 +98,7 @@ pub(super) fn validate_object(
     for error in &errors {
         let field = FieldLocation::find(root, &error.path);
         let is_reported = match field.node() {
-            // A bracket at the end is about the key, not about its value.
+            // A trailing bracket refers to the key, not its value.
             Some(node) => cx.is_spoiled(node) && !error.path.ends_with(']'),
             None => field.path == "metadata.name",
         };
@@ -176,7 +176,7 @@ impl LocatedFieldError<'_> {
             && !errors.iter().any(is_origin)
     }
 
-    /// The key, if that is what is wrong and not its value: `limits[gpu]: Invalid value: "gpu"`.
+    /// The map entry, if its key is invalid: `limits[gpu]: Invalid value: "gpu"`.
     fn wrong_key(&self) -> Option<&MapEntry> {
         let key = self.field.key().filter(|_| self.error.path.ends_with(']'));
         key.filter(|entry| entry.key == self.value())

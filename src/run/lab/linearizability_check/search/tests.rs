@@ -14,11 +14,11 @@ fn read(value: &str, began: u64, ended: u64) -> KeyOperation<'_> {
     KeyOperation { command: "get", writes: false, value: Some(value), began, ended: Some(ended) }
 }
 
-fn end_of_the_impossible_read(calls: &[KeyOperation<'_>]) -> Option<u64> {
+fn impossible_read_end(calls: &[KeyOperation<'_>]) -> Option<u64> {
     first_impossible_read(calls).and_then(|read| read.ended)
 }
 
-/// The definition: tries every order that the beginnings and ends allow.
+/// The reference implementation: tries every order consistent with the start and end times.
 fn has_linearization(calls: &[KeyOperation<'_>]) -> bool {
     let mut tried = OrderedSet::new();
     let mut states: Vec<(u32, RegisterValue<'_>)> = vec![(0, None)];
@@ -36,7 +36,7 @@ fn has_linearization(calls: &[KeyOperation<'_>]) -> bool {
 }
 
 /// The earliest end time at which the history stops being linearizable.
-fn by_brute_force(calls: &[KeyOperation<'_>]) -> Option<u64> {
+fn brute_force_violation(calls: &[KeyOperation<'_>]) -> Option<u64> {
     let fails_at = |end: &u64| {
         let so_far = calls.iter().filter(|call| call.writes || call.ended <= Some(*end));
         !has_linearization(&so_far.copied().collect::<Vec<_>>())
@@ -44,7 +44,8 @@ fn by_brute_force(calls: &[KeyOperation<'_>]) -> Option<u64> {
     calls.iter().filter(|call| !call.writes).filter_map(|call| call.ended).filter(fails_at).min()
 }
 
-/// Up to 12 calls on few values, from nearly sequential to all overlapping. Some begin together.
+/// Generates up to 12 calls on a few values, from nearly sequential to fully concurrent. Some start
+/// simultaneously.
 fn random_history(seed: u64) -> Vec<KeyOperation<'static>> {
     let mut rng = Stream::new(seed, Slot(0), Purpose::named("history"));
     let (values, longest) = (2 + rng.index(3), rng.between(1, 16));
@@ -64,28 +65,28 @@ fn random_history(seed: u64) -> Vec<KeyOperation<'static>> {
 }
 
 #[test]
-fn the_search_agrees_with_trying_every_order() {
+fn search_matches_brute_force() {
     let mut impossible = 0;
     for seed in 0..60_000 {
         let calls = random_history(seed);
-        let found = end_of_the_impossible_read(&calls);
-        assert_eq!(found, by_brute_force(&calls), "seed {seed}: {calls:#?}");
+        let found = impossible_read_end(&calls);
+        assert_eq!(found, brute_force_violation(&calls), "seed {seed}: {calls:#?}");
         impossible += u32::from(found.is_some());
     }
     assert!((10_000..50_000).contains(&impossible), "both answers are common: {impossible}");
 }
 
 #[test]
-fn each_of_many_failed_writes_explains_one_change_of_value() {
+fn each_failed_write_takes_effect_at_most_once() {
     for distinct in [2, 7, 400] {
         let values: Vec<String> = (0..400).map(|number| (number % distinct).to_string()).collect();
         let mut calls = vec![write("old", 1, Some(2))];
         calls.extend(values.iter().zip(3..).map(|(value, at)| write(value, at, None)));
         let reads = values.iter().rev().zip((1_000..).step_by(2));
         calls.extend(reads.map(|(value, at)| read(value, at, at + 1)));
-        assert_eq!(end_of_the_impossible_read(&calls), None);
+        assert_eq!(impossible_read_end(&calls), None);
         calls.push(read("1", 5_000, 5_001));
-        assert_eq!(end_of_the_impossible_read(&calls), Some(5_001), "every 1 is used up");
+        assert_eq!(impossible_read_end(&calls), Some(5_001), "every 1 is used up");
     }
 }
 
@@ -95,11 +96,11 @@ fn stale_read_is_detected_despite_many_failed_writes() {
     let mut calls = vec![write("old", 1, Some(2)), write("new", 2_000, Some(2_001))];
     calls.extend(values.iter().zip(3..).map(|(value, at)| write(value, at, None)));
     calls.push(read("old", 2_002, 2_003));
-    assert_eq!(end_of_the_impossible_read(&calls), Some(2_003));
+    assert_eq!(impossible_read_end(&calls), Some(2_003));
 }
 
 #[test]
-fn many_calls_may_overlap() {
+fn search_handles_many_concurrent_calls() {
     for distinct in [3, 60] {
         let values: Vec<String> = (0..60).map(|number| (number % distinct).to_string()).collect();
         let mut calls = Vec::new();
@@ -108,22 +109,22 @@ fn many_calls_may_overlap() {
             calls.push(write(value, 100 + at, None));
             calls.push(read(value, 200 + at, 2_001 + at * 2));
         }
-        assert_eq!(end_of_the_impossible_read(&calls), None);
+        assert_eq!(impossible_read_end(&calls), None);
         calls.push(read("never written", 3_000, 3_001));
-        assert_eq!(end_of_the_impossible_read(&calls), Some(3_001));
+        assert_eq!(impossible_read_end(&calls), Some(3_001));
     }
 }
 
 /// Generates 600 calls to a correct register, up to 12 at once. Half of the writes fail and take effect later
 /// or never.
-fn history_of_a_register(seed: u64, values: &[String]) -> Vec<KeyOperation<'_>> {
+fn register_history(seed: u64, values: &[String]) -> Vec<KeyOperation<'_>> {
     let mut rng = Stream::new(seed, Slot(0), Purpose::named("register"));
     let timed = |index: u64| {
-        let (writes, began, took) = (rng.below(2) == 0, index * 10, rng.between(1, 12) * 10);
+        let (writes, began, duration) = (rng.below(2) == 0, index * 10, rng.between(1, 12) * 10);
         let fails = writes && rng.below(2) == 0;
-        let effect = began + rng.below(if fails { 3_000 } else { took });
+        let effect = began + rng.below(if fails { 3_000 } else { duration });
         let value = Some(values[rng.index(values.len())].as_str());
-        let ended = (!fails).then_some(began + took + 5);
+        let ended = (!fails).then_some(began + duration + 5);
         (effect, KeyOperation { command: "", writes, value, began, ended })
     };
     let mut calls: Vec<(u64, KeyOperation<'_>)> = (1..=600).map(timed).collect();
@@ -139,9 +140,9 @@ fn history_of_a_register(seed: u64, values: &[String]) -> Vec<KeyOperation<'_>> 
 fn a_long_history_of_a_correct_register_is_linearizable() {
     for (seed, distinct) in [2, 3, 5, 10, 20, 40, 100, 1_000].into_iter().enumerate() {
         let values: Vec<String> = (0..distinct).map(|number| number.to_string()).collect();
-        let mut calls = history_of_a_register(seed as u64, &values);
-        assert_eq!(end_of_the_impossible_read(&calls), None, "{distinct} values");
+        let mut calls = register_history(seed as u64, &values);
+        assert_eq!(impossible_read_end(&calls), None, "{distinct} values");
         calls.push(read("never written", 9_000, 9_001));
-        assert_eq!(end_of_the_impossible_read(&calls), Some(9_001), "{distinct} values");
+        assert_eq!(impossible_read_end(&calls), Some(9_001), "{distinct} values");
     }
 }
