@@ -22,7 +22,7 @@ pub mod shell {
         may_override_ports,
     };
 
-    type Place<'s> = (&'s PodSpec, ContainerIndex);
+    type ContainerRef<'s> = (&'s PodSpec, ContainerIndex);
 
     macro_rules! built_in {
         ($($name:ident = $function:ident($($argument:ident: $kind:ty),+) -> $result:ty;)+) => {$(
@@ -34,19 +34,19 @@ pub mod shell {
 
     built_in! {
         answers_health = answers_health(container: &Container, port: i32) -> Option<bool>;
-        beside = predict_exec(place: Place<'_>, command: &[Str], files: FileChanges, sight: Sight<'_>)
+        beside = predict_exec(container: ContainerRef<'_>, command: &[Str], files: FileChanges, sight: Sight<'_>)
             -> (Option<Span>, Option<i32>);
-        course = predict_behavior(place: Place<'_>, meta: &ObjectMeta, sight: Sight<'_>) -> Option<CommandBehavior>;
-        course_among = predict_behavior_with_links(place: Place<'_>, meta: &ObjectMeta, services: (Sight<'_>, Option<ServiceLinks<'_>>))
+        course = predict_behavior(container: ContainerRef<'_>, meta: &ObjectMeta, sight: Sight<'_>) -> Option<CommandBehavior>;
+        course_among = predict_behavior_with_links(container: ContainerRef<'_>, meta: &ObjectMeta, services: (Sight<'_>, Option<ServiceLinks<'_>>))
             -> Option<CommandBehavior>;
         falters = runtime_probe_failure(running: (&Container, Span), probe: &Probe, sight: Sight<'_>) -> Option<ProbeOutcome>;
-        is_barred = is_non_executable_mount(place: Place<'_>, program: &str) -> bool;
+        is_barred = is_non_executable_mount(container: ContainerRef<'_>, program: &str) -> bool;
         is_namesake = is_private_lookalike(container: &Container) -> bool;
         is_server = is_server(container: &Container) -> bool;
         is_told_file = first_arg_is_operand(container: &Container) -> bool;
         opens_by_options = is_port_opened_by_options(container: &Container, port: i32) -> Option<bool>;
         ports = known_ports(container: &Container) -> Option<Vec<i32>>;
-        refuses = known_probe_failure(place: Place<'_>, probe: &Probe) -> Option<ProbeOutcome>;
+        refuses = known_probe_failure(container: ContainerRef<'_>, probe: &Probe) -> Option<ProbeOutcome>;
         serves = is_long_running(container: &Container) -> bool;
     }
 
@@ -145,8 +145,8 @@ pub mod image_facts {
         memory_for_version(Catalog::built_in().program(image).default_heap, image)
     }
 
-    pub fn heap<'a>(image: &str, told: impl Iterator<Item = &'a str>) -> Option<u64> {
-        crate::rules::pretouched_heap(Catalog::built_in(), image, told)
+    pub fn heap<'a>(image: &str, explicit: impl Iterator<Item = &'a str>) -> Option<u64> {
+        crate::rules::pretouched_heap(Catalog::built_in(), image, explicit)
     }
 
     impl Facts {
