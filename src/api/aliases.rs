@@ -3,6 +3,13 @@
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
 pub(crate) mod root {
+    pub use crate::CrdSummary as Definition;
+    pub use crate::KindMetadata as Facts;
+    pub use crate::KindSupport as Effect;
+    pub use crate::LabelRequirement as Requirement;
+    pub use crate::RawFields as Rest;
+    pub use crate::Unstructured as Stored;
+    pub use crate::WorkloadProgress as Progress;
     pub use crate::certificate_signing_request as certificates;
     pub use crate::cron_schedule as schedule;
     pub use crate::custom_resources as custom;
@@ -21,11 +28,6 @@ pub(crate) mod root {
     pub use crate::service_traffic as service_reach;
     pub use crate::small_core_kinds as misc;
     pub use crate::well_known_constants as reasons;
-    pub use crate::{
-        CrdSummary as Definition, KindMetadata as Facts, KindSupport as Effect,
-        LabelRequirement as Requirement, RawFields as Rest, Unstructured as Stored,
-        WorkloadProgress as Progress,
-    };
 
     // The names of release 0.2.0.
     pub use crate::certificate_signing_request as csr_approval_and_signing;

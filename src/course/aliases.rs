@@ -3,6 +3,14 @@
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
 pub(crate) mod course {
+    pub use crate::CheckResult as Line;
+    pub use crate::ExerciseAttempt as Attempt;
+    pub use crate::ExerciseRecord as Record;
+    pub use crate::ExerciseState as State;
+    pub use crate::GradeReport as Verdict;
+    pub use crate::GradedRun as Stretch;
+    pub use crate::LearnerProgress as Progress;
+    pub use crate::Submission as Work;
     pub use crate::course::course_note_corrections as correction;
     pub use crate::course::embedded_assets as shelf;
     pub use crate::course::exercise_attempt as attempt;
@@ -20,12 +28,9 @@ pub(crate) mod course {
     pub use crate::course::scenario_translations as scenario_texts;
     pub use crate::course::solution_variants as variants;
     pub use crate::course::topic_to_run_table as row;
-    pub use crate::{
-        CheckResult as Line, ExerciseAttempt as Attempt, ExerciseRecord as Record,
-        ExerciseState as State, GradeReport as Verdict, GradedRun as Stretch,
-        LearnerProgress as Progress, Submission as Work, grade_extra_seeds as more_seeds,
-        grade_submission as judge, load_submission as work,
-    };
+    pub use crate::grade_extra_seeds as more_seeds;
+    pub use crate::grade_submission as judge;
+    pub use crate::load_submission as work;
 }
 
 pub(crate) mod chapter {

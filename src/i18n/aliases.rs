@@ -8,7 +8,6 @@ pub(crate) mod texts {
 }
 
 pub(crate) mod texts_diagnostics {
-    pub use crate::texts::diagnostics::{DiagnosticHeading as Frame, SecondaryLabel as Label};
     pub use crate::texts::diagnostics::api_validation as kubernetes;
     pub use crate::texts::diagnostics::cluster_dump as dump;
     pub use crate::texts::diagnostics::component_flags as settings;
@@ -21,6 +20,7 @@ pub(crate) mod texts_diagnostics {
     pub use crate::texts::diagnostics::unknown_names as names;
     pub use crate::texts::diagnostics::unreadable_files as files;
     pub use crate::texts::diagnostics::yaml_syntax as yaml;
+    pub use crate::texts::diagnostics::{DiagnosticHeading as Frame, SecondaryLabel as Label};
 }
 
 pub(crate) mod course {

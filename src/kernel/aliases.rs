@@ -3,8 +3,12 @@
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
 pub(crate) mod root {
-    pub use crate::{
-        DropReason as LostWhy, Livelock as Standstill, NoopObserver as Quiet, NoteRecord as Noted,
-        RandomStreams as Chance, SetIter as Members, StartReason as Start, TimerToken as Ticket,
-    };
+    pub use crate::DropReason as LostWhy;
+    pub use crate::Livelock as Standstill;
+    pub use crate::NoopObserver as Quiet;
+    pub use crate::NoteRecord as Noted;
+    pub use crate::RandomStreams as Chance;
+    pub use crate::SetIter as Members;
+    pub use crate::StartReason as Start;
+    pub use crate::TimerToken as Ticket;
 }

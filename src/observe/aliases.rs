@@ -3,17 +3,32 @@
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
 pub(crate) mod root {
+    pub use crate::CausalChainEntry as Reason;
+    pub use crate::ClientRequestPaths as ClientWays;
+    pub use crate::CommittedState as Model;
+    pub use crate::EtcdctlHistory as History;
+    pub use crate::EtcdctlOperation as Operation;
     pub use crate::FactFields as Told;
+    pub use crate::FactKind as What;
+    pub use crate::InvariantViolation as Violation;
+    pub use crate::LoggedCall as Call;
     pub use crate::MessageLog as Tape;
-    pub use crate::{
-        CausalChainEntry as Reason, ClientRequestPaths as ClientWays, CommittedState as Model,
-        EtcdctlHistory as History, EtcdctlOperation as Operation, FactKind as What,
-        InvariantViolation as Violation, LoggedCall as Call, ObjectChange as Change,
-        OperatingCostTracker as Upkeep, PodCountsByNode as Tally, PodHealth as Health,
-        PodStateGroup as Alike, PrefixCounts as Folders, PrefixStats as Folder, RequestPath as Way,
-        RequestPaths as Ways, RequestTotals as Asked, RequestsPerSecond as Flow,
-        ResponseCounts as Answers, describe_fact as tell, explain_with_blocker as explain_held,
-        format_quota_usage as used, is_system_pod as is_of_system, loss_reason_name as lost_name,
-        status_columns as columns,
-    };
+    pub use crate::ObjectChange as Change;
+    pub use crate::OperatingCostTracker as Upkeep;
+    pub use crate::PodCountsByNode as Tally;
+    pub use crate::PodHealth as Health;
+    pub use crate::PodStateGroup as Alike;
+    pub use crate::PrefixCounts as Folders;
+    pub use crate::PrefixStats as Folder;
+    pub use crate::RequestPath as Way;
+    pub use crate::RequestPaths as Ways;
+    pub use crate::RequestTotals as Asked;
+    pub use crate::RequestsPerSecond as Flow;
+    pub use crate::ResponseCounts as Answers;
+    pub use crate::describe_fact as tell;
+    pub use crate::explain_with_blocker as explain_held;
+    pub use crate::format_quota_usage as used;
+    pub use crate::is_system_pod as is_of_system;
+    pub use crate::loss_reason_name as lost_name;
+    pub use crate::status_columns as columns;
 }

@@ -1,11 +1,13 @@
 //! Builds a screen from the dashboard's state.
 
+mod view_context;
+
 use std::sync::Arc;
 
 use crate::dashboard::lesson_panel::notes_page;
 use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Target, Text};
 use crate::dashboard::picture::Headline;
-use crate::dashboard::screen_model::{Focus, OverlayView, Panel, Screen, page_tier, tier};
+use crate::dashboard::screen_model::{Focus, OverlayView, Panel, Screen, tier};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::dashboard::views::{
@@ -23,7 +25,6 @@ use super::App;
 use super::open_scenario_state::{ComparisonBase, OpenScenario};
 use super::prompt_overlay::PromptOverlay;
 use super::screen_frame::build_timeline_strip;
-use super::ui_state::UiState;
 
 /// The pages built for the current state.
 #[derive(Debug, Default)]
@@ -54,34 +55,6 @@ struct PageKey {
     /// The name and step of the comparison target.
     comparing: Option<(String, u64)>,
     options: (crate::texts::Lang, bool, (u16, u16)),
-}
-
-impl UiState {
-    /// The context from which a panel's pages are built.
-    pub(super) fn view_context<'s>(
-        &self,
-        session: &'s OpenScenario,
-        focus: Focus,
-    ) -> ViewContext<'s> {
-        let lang = self.display.lang;
-        let pane = session.pane_of(focus);
-        let selection = selected_target(session, focus);
-        let run = session.timeline().run();
-        let observation = session.observation();
-        ViewContext {
-            run,
-            seen: observation,
-            known: session.timeline().known().seen().unwrap_or(observation),
-            lang,
-            ascii: self.display.ascii,
-            tier: page_tier(self.display.size),
-            chosen: selection,
-            inside: pane.open_targets.last(),
-            raw: pane.yaml.is_some(),
-            filter: &pane.filter,
-            asks: session.has_open_questions,
-        }
-    }
 }
 
 impl App {

@@ -2,6 +2,8 @@
 //!
 //! Typing filters the list. Enter submits the selected item, or the input if the prompt accepts free text.
 
+mod bookmarks;
+
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::{
@@ -9,14 +11,11 @@ use crate::dashboard::page_model::{
 };
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
-use crate::lab::MarkKind;
-use crate::narration::fact_sentence::describe_target;
 use crate::narration::number_format;
 use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Key as _, fold};
 
 use super::App;
-use super::goto_parser::mark_name;
 use super::prompt_actions::MenuAction;
 use super::ui_state::UiState;
 
@@ -312,57 +311,6 @@ impl UiState {
             let seed = DashboardText::TopSeed.fill(lang, &[("seed", run.sim().seed().to_string())]);
             overlay.title = format!("{} · {step} · {seed}", overlay.title);
         }
-    }
-
-    pub(super) fn open_bookmark_prompt(&mut self) {
-        self.open_prompt(
-            PromptKind::Mark,
-            DashboardText::MarkTitle,
-            Some(DashboardText::MarkLabel),
-            Vec::new(),
-        );
-    }
-
-    pub(super) fn open_bookmark_list(&mut self) {
-        let items = self.mark_items();
-        let is_empty = items.is_empty();
-        self.open_prompt(
-            PromptKind::Marks,
-            DashboardText::MarksTitle,
-            Some(DashboardText::NarrowLabel),
-            items,
-        );
-        if is_empty {
-            self.set_prompt_help(DashboardText::NoMarks);
-        }
-    }
-
-    /// The timeline's marks as menu items.
-    fn mark_items(&self) -> Vec<MenuItem> {
-        let (lang, ascii) = (self.display.lang, self.display.ascii);
-        let Some(session) = &self.session else { return Vec::new() };
-        let marks = session.visible_marks();
-        let item = |mark: &crate::lab::TimeMarker| {
-            let role = match mark.kind {
-                MarkKind::Step => Role::Warning,
-                MarkKind::Bookmark | MarkKind::Own => Role::Mark,
-                MarkKind::Action => Role::Act,
-            };
-            // For a step without a note, show its target.
-            let detail = match mark.note.as_str() {
-                "" => describe_target(&mark.whom, lang),
-                note => note.to_owned(),
-            };
-            let description = Text::state(role, mark_name(mark, lang), ascii)
-                .and(Role::Faint, if detail.is_empty() { "" } else { "  " })
-                .and(Role::Plain, detail);
-            MenuItem::new(
-                Text::plain(number_format::timestamp(lang, mark.at)),
-                description,
-                MenuAction::GoTo(mark.at),
-            )
-        };
-        marks.iter().map(item).collect()
     }
 
     pub(super) fn open_save_prompt(&mut self) {

@@ -14,7 +14,7 @@ use crate::wire::api::{ApiCall, Patch};
 use super::controller_trait::{CallResult, response_object};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_controller_ref_manager::*;
+pub use crate::controllers::aliases::controller_ref_manager::*;
 
 /// The candidate objects, classified as owned, to adopt or to release.
 #[derive(Clone, Debug)]

@@ -21,7 +21,7 @@ use super::deployment::template_hash;
 use super::pod_control::{AdoptionProgress, AdoptionState};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_controller_revisions::*;
+pub use crate::controllers::aliases::controller_revisions::*;
 
 /// The ControllerRevision label that holds the hash in its name.
 /// Source: kubernetes/kubernetes:pkg/controller/history/controller_history.go.

@@ -70,7 +70,7 @@ use super::volume_provisioner::VolumeProvisioner;
 use super::work_queue_runner::{ControllerEntry, Runner};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_reconcile::*;
+pub use crate::controllers::aliases::reconcile::*;
 
 /// Every controller of the manager, in the order in which they start.
 pub const CONTROLLERS: &[ControllerEntry] = &[

@@ -7,7 +7,7 @@
 use crate::kernel::{EventId, OrderedMap};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_enqueue_causes::*;
+pub use crate::controllers::aliases::enqueue_causes::*;
 
 /// The event that caused each key to be enqueued.
 #[derive(Clone, Debug)]

@@ -30,7 +30,7 @@ use super::controller_trait::{
 use super::informers::InformerEvent;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_garbage_collector::*;
+pub use crate::controllers::aliases::garbage_collector::*;
 
 /// The finalizer for foreground deletion.
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/types.go `FinalizerDeleteDependents`.

@@ -33,7 +33,7 @@ use super::controller_trait::{
 use super::informers::{Caches, InformerEvent};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_gateway::*;
+pub use crate::controllers::aliases::gateway::*;
 
 /// Updates the status of Gateway API objects.
 ///

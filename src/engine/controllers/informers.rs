@@ -38,7 +38,7 @@ pub use super::cache_event::{InformerEvent, OldAndNew};
 pub use super::pod_counts_by_owner::PodSelector;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_informers::*;
+pub use crate::controllers::aliases::informers::*;
 
 /// Indexes every kind by controller UID.
 const BY_CONTROLLER: IndexId = IndexId(0);

@@ -18,7 +18,7 @@ use super::controller_trait::{Controller, ControllerView, QueueHandle, Reconcile
 use super::informers::InformerEvent;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_longhorn_pod_labels::*;
+pub use crate::controllers::aliases::longhorn_pod_labels::*;
 
 /// The servers in a manager pod. Each has a label and a Service.
 const SERVERS: [&str; 3] = ["admission-webhook", "conversion-webhook", "recovery-backend"];

@@ -22,6 +22,7 @@
 //! Layer: 3
 //! Imports: kernel, api, programs, wire, client
 
+mod aliases;
 mod api_service_availability;
 pub mod attach_detach;
 mod cache_event;
@@ -75,7 +76,7 @@ pub mod volume_provisioner;
 pub mod work_queue_runner;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers::*;
+pub use crate::controllers::aliases::root::*;
 
 use crate::wire::api::{ApiCall, Spelling, Status, StatusReason};
 

@@ -27,7 +27,7 @@ use super::controller_trait::{
 use super::informers::InformerEvent;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_namespace::*;
+pub use crate::controllers::aliases::namespace::*;
 
 /// The delay before cleanup starts, so that every API server has observed the deletion.
 /// Source: kubernetes/kubernetes:pkg/controller/namespace/namespace_controller.go

@@ -20,7 +20,7 @@ use super::replicaset::is_namespace_terminating;
 use super::replicaset::status::{FAILED_CREATE, FAILED_DELETE};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_pod_control::*;
+pub use crate::controllers::aliases::pod_control::*;
 
 const SUCCESSFUL_CREATE: Str = arcstr::literal!("SuccessfulCreate");
 const SUCCESSFUL_DELETE: Str = arcstr::literal!("SuccessfulDelete");

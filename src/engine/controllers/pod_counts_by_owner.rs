@@ -8,7 +8,7 @@ use crate::client::PER_POD_LABELS;
 use crate::kernel::SharedMap;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_pod_counts_by_owner::*;
+pub use crate::controllers::aliases::pod_counts_by_owner::*;
 
 /// A pod's labels without the per-pod ones.
 pub fn shared_labels(labels: &Labels) -> Labels {

@@ -21,7 +21,7 @@ use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandl
 use super::informers::InformerEvent;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_pod_gc::*;
+pub use crate::controllers::aliases::pod_gc::*;
 
 /// The interval between collections.
 /// Source: kubernetes/kubernetes:pkg/controller/podgc/gc_controller.go `gcCheckPeriod`.

@@ -4,7 +4,7 @@ use crate::api::{ObjectKey, Pod, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_pods_by_pvc::*;
+pub use crate::controllers::aliases::pods_by_pvc::*;
 
 /// The keys of the claims that a pod references.
 pub fn claim_keys(pod: &Pod) -> impl Iterator<Item = ObjectKey> {

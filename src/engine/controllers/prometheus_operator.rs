@@ -27,7 +27,7 @@ use super::informers::InformerEvent;
 pub use stateful_set::{key as set_of, stateful_set, unknown_fields};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_prometheus_operator::*;
+pub use crate::controllers::aliases::prometheus_operator::*;
 
 /// The operator container, if `object` is the operator's Deployment.
 pub fn operator_container(object: &Object) -> Option<&Container> {

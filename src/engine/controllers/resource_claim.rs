@@ -23,7 +23,7 @@ use super::controller_trait::{
 use super::informers::InformerEvent;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_resource_claim::*;
+pub use crate::controllers::aliases::resource_claim::*;
 
 /// The maximum length of a name before its five-character random suffix.
 const MAX_NAME_PREFIX: usize = 57;

@@ -25,7 +25,7 @@ use super::controller_trait::{
 use super::informers::InformerEvent;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_service_lb::*;
+pub use crate::controllers::aliases::service_lb::*;
 
 /// Blocks deletion of a Service until its load balancer is deleted.
 /// Source: kubernetes/cloud-provider:service/helpers/helper.go `LoadBalancerCleanupFinalizer`.

@@ -36,7 +36,7 @@ use super::controller_trait::{
 use super::informers::InformerEvent;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_taint_eviction::*;
+pub use crate::controllers::aliases::taint_eviction::*;
 
 /// The number of workers.
 /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go

@@ -39,7 +39,7 @@ use super::controller_trait::{
 use super::informers::InformerEvent;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_volume_provisioner::*;
+pub use crate::controllers::aliases::volume_provisioner::*;
 
 /// How long it takes to create or delete a volume.
 ///

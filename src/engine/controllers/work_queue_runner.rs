@@ -23,7 +23,7 @@ use super::enqueue_causes::EnqueueCauses;
 use super::informers::InformerEvent;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_runner::*;
+pub use crate::controllers::aliases::runner::*;
 
 /// The base processing time of a sync.
 ///

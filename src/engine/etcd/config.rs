@@ -5,9 +5,10 @@ use crate::etcd::request_validation::RequestLimits;
 use crate::etcd::store::StoreConfig;
 use crate::etcd::timing::{TimeoutRange, fine_ticks};
 use crate::kernel::{Dist, Span};
+use crate::raft;
 use crate::raft::{ElectionTimer, NodeId, ReadOnly};
+use crate::setting;
 use crate::wire::setting_definition::{Setting, SettingValue};
-use crate::{raft, setting};
 
 /// The settings of one member. They should be the same across the cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -283,9 +283,7 @@ impl fmt::Display for KubectlCommand {
                 write!(f, "kubectl {} {node}", if *unschedulable { "cordon" } else { "uncordon" })
             }
             KubectlCommand::Drain { node, flags } => write!(f, "kubectl drain {node}{flags}"),
-            KubectlCommand::Taint { node, taint, on: enabled } => {
-                write_taint_command(f, (node, taint), *enabled)
-            }
+            KubectlCommand::Taint { node, taint, on } => write_taint_command(f, (node, taint), *on),
             KubectlCommand::Label { kind, key, label, value } => {
                 let value = value.as_ref().map_or("-".to_owned(), |value| format!("={value}"));
                 write!(f, "kubectl label {} {} {label}{value}", lower(kind), name(key))

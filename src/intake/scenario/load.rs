@@ -1,5 +1,6 @@
 //! The entry point of loading: takes file names and returns a plan and all diagnostics.
 
+mod apply_entries;
 mod common_mistake_hints;
 mod fragments;
 mod from_dump;
@@ -12,24 +13,21 @@ mod redacted_diagnostics;
 use crate::kernel::OrderedMap;
 use crate::programs::Catalog;
 use crate::scenario::caveats::{Caveat, CaveatKind};
-use crate::scenario::check::{self, NameInventory, ScenarioChecker};
+use crate::scenario::check::{NameInventory, ScenarioChecker};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::dump::ClusterDump;
 use crate::scenario::expect::Expectation;
 use crate::scenario::format_version::NewerFormatVersion;
-use crate::scenario::manifest::{self, Manifest};
+use crate::scenario::manifest::Manifest;
 use crate::scenario::plan::{Plan, step_manifest};
-use crate::scenario::schema::{LANGUAGE_VERSION, ManifestSource, Scenario, Step};
-use crate::scenario::source::{
-    FileId, ReadError, SourceFiles, SourceLocation, Sources, Span, join,
-};
+use crate::scenario::schema::{LANGUAGE_VERSION, Scenario, Step};
+use crate::scenario::source::{FileId, ReadError, SourceFiles, SourceLocation, Sources, Span};
 use crate::scenario::steps::Action;
-use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
+use crate::scenario::syntax_tree::deserializer;
+use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::{caveats, default_scenario, limits, overrides, ron};
-use crate::texts::diagnostics::{
-    contradictions, input, unknown_names, unreadable_files as file_texts,
-};
+use crate::scenario::{caveats, check, default_scenario, manifest, overrides, ron};
+use crate::texts::diagnostics::{unknown_names, unreadable_files as file_texts};
 
 pub use fragments::{action, action_with_objects, parse_live_action, predicate};
 #[doc(hidden)]
@@ -374,108 +372,6 @@ impl<'s> ScenarioLoader<'s> {
             caveat.applies_to_traffic(&scenario.traffic) && caveat.turn != CaveatKind::Answers
         });
         caveats
-    }
-
-    /// Loads the manifests of one `apply` entry.
-    fn load_apply(
-        &mut self,
-        from: (&str, FileId),
-        apply: &Spanned<ManifestSource>,
-    ) -> Vec<Manifest> {
-        if let (ManifestSource::Inline(text), Some(file)) = (&apply.value, self.files.get(from.1))
-            && let Some(part) = verbatim_span(file.slice(apply.span), text)
-        {
-            // The text appears verbatim in the scenario, so diagnostics can point into it.
-            let part = Span::new(apply.span.start + part.start, apply.span.start + part.end);
-            return vec![manifest::read(&self.files, (from.1, Some(part)), &mut self.diagnostics)];
-        }
-        let ManifestSource::Many(many) = &apply.value else {
-            let Some((name, text)) = self.manifest_source(from, apply) else { return Vec::new() };
-            return vec![self.manifest_from(&apply.value, name, text)];
-        };
-        let Some((name, text)) = self.manifest_source(from, &many.manifest) else {
-            return Vec::new();
-        };
-        // Treat zero as one, because the earlier placeholders are still expanded.
-        let copies = many.numbers.values().map(|count| u64::from(count.value.max(1)));
-        let (copies, location) = (
-            copies.fold(1, u64::saturating_mul),
-            SourceLocation { file: from.1, span: apply.span },
-        );
-        if copies > limits::COPIES {
-            let max = limits::COPIES.to_string();
-            self.diagnostics.push(
-                Diagnostic::error(&contradictions::TOO_MANY_COPIES, location).arg("most", max),
-            );
-            return Vec::new();
-        }
-        if copies.saturating_mul(text.len() as u64) > limits::COPIES_BYTES as u64 {
-            let max = limits::mebibytes(limits::COPIES_BYTES);
-            self.diagnostics
-                .push(Diagnostic::error(&input::COPIES_TOO_LARGE, location).arg("most", max));
-            return Vec::new();
-        }
-        let mut texts = vec![(name, text)];
-        for (placeholder, count) in &many.numbers {
-            let substitute = |(name, text): &(String, String), number: u32| {
-                let (placeholder, number) = (format!("{{{placeholder}}}"), number.to_string());
-                (format!("{name} {placeholder}={number}"), text.replace(&placeholder, &number))
-            };
-            let numbers = 1..=count.value;
-            let copies =
-                texts.iter().flat_map(|copy| numbers.clone().map(move |n| substitute(copy, n)));
-            texts = copies.collect();
-        }
-        let mut manifests = Vec::new();
-        for (name, text) in texts {
-            manifests.push(self.manifest_from(&many.manifest.value, name, text));
-            if self.diagnostics.has_errors() {
-                // The copies differ only in numbers, so one set of errors is enough.
-                break;
-            }
-        }
-        manifests
-    }
-
-    fn manifest_from(&mut self, source: &ManifestSource, name: String, text: String) -> Manifest {
-        if matches!(source, ManifestSource::File(_)) {
-            self.parse_referenced_manifest(name, text)
-        } else {
-            self.read_manifest(name, text)
-        }
-    }
-
-    fn read_manifest(&mut self, name: String, text: String) -> Manifest {
-        let id = self.files.add(name, text);
-        self.parse_manifest(id)
-    }
-
-    /// Name and text of a manifest that a scenario mentions.
-    fn manifest_source(
-        &mut self,
-        (scenario, id): (&str, FileId),
-        apply: &Spanned<ManifestSource>,
-    ) -> Option<(String, String)> {
-        let location = SourceLocation { file: id, span: apply.span };
-        match &apply.value {
-            ManifestSource::Inline(text) => Some((format!("{scenario}#inline"), text.clone())),
-            ManifestSource::File(path) => {
-                let name = join(scenario, path);
-                match self.sources.read(&name) {
-                    Ok(text) => {
-                        self.check_referenced_file(&name, &text, location).then_some((name, text))
-                    }
-                    Err(error) => {
-                        self.diagnostics.push(read_error_diagnostic(path, error, location));
-                        None
-                    }
-                }
-            }
-            ManifestSource::Many(_) => {
-                self.diagnostics.push(Diagnostic::error(&contradictions::NESTED_MANY, location));
-                None
-            }
-        }
     }
 
     /// Errors in the overrides refer to a synthetic source file.

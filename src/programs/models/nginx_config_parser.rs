@@ -2,8 +2,9 @@
 //!
 //! Source: nginx.org/en/docs/beginners_guide.html, nginx/nginx:src/core/ngx_conf_file.c.
 
+use crate::Catalog;
+use crate::ProgramModel;
 use crate::api::Container;
-use crate::{Catalog, ProgramModel};
 
 pub use super::nginx_directive_contexts::{DirectiveContext, find_misplaced_directive};
 

@@ -2,8 +2,9 @@
 //!
 //! Source: developer.hashicorp.com/vault/docs/commands/status, /docs/concepts/seal.
 
+use crate::Catalog;
+use crate::ProgramModel;
 use crate::api::{Container, Object};
-use crate::{Catalog, ProgramModel};
 
 pub const UNSEAL_COMMAND: &str = "vault operator unseal";
 

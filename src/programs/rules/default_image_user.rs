@@ -1,8 +1,10 @@
 //! The default user of an image, as CRI's ImageStatus reports it.
 
+use crate::Catalog;
+use crate::ImageUserSpec;
+use crate::ProgramModel;
 use crate::catalog_rule_types::UserRule;
 use crate::reference::{may_be_private, tag};
-use crate::{Catalog, ImageUserSpec, ProgramModel};
 
 pub fn default_user<'c>(catalog: &'c Catalog, image: &str) -> Option<&'c ImageUserSpec> {
     /// The user of `nonroot` tags. Source: GoogleContainerTools/distroless:README.md.

@@ -1,8 +1,9 @@
 //! Determines whether a program listens on a port, from its catalogue entry and its manifest.
 
+use crate::Catalog;
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Str};
-use crate::{Catalog, shell};
+use crate::shell;
 
 /// The target port of a probe. `None` if the probe uses no port, 0 if the named port does not exist.
 pub fn probe_port(container: &Container, probe: &Probe) -> Option<i32> {

@@ -1,9 +1,10 @@
 //! Variables and options that a program rejects.
 
+use crate::Program;
+use crate::ProgramModel;
 use crate::models::{postgres_argument_checks, redis_argument_checks};
 use crate::reference::{tag, version};
 use crate::word_list::ContainsName as _;
-use crate::{Program, ProgramModel};
 
 impl Program {
     /// Whether the program exits at startup because of an unsupported variable or option.

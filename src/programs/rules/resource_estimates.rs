@@ -2,10 +2,11 @@
 //!
 //! Programs are not run, so these are estimates. A scenario's `images` can override them.
 
+use crate::Catalog;
+use crate::ProgramModel;
 use crate::api::{Container, ResourceList, Str, well_known_constants};
 use crate::catalog_rule_types::MemoryRule;
 use crate::kernel::Span;
-use crate::{Catalog, ProgramModel};
 
 /// Memory usage in bytes without a request or limit. Simplified: assumes a small server.
 const DEFAULT_MEMORY: u64 = 48 << 20;

@@ -1,10 +1,11 @@
 //! Checks a program's options against the list in its catalogue entry.
 
+use crate::Catalog;
+use crate::ProgramModel;
 use crate::catalog_rule_types::{OptionStyle, OptionsRule};
 use crate::models::traefik_known_settings;
 use crate::reference::{is_typo_of, tag, version};
 use crate::word_list::ContainsName as _;
-use crate::{Catalog, ProgramModel};
 
 /// Prefixes that MySQL allows before an option name.
 /// Source: mysql/mysql-server:mysys/my_getopt.cc `special_opt_prefix`.

@@ -2,6 +2,10 @@
 //!
 //! The contents of other than well-known images are unknown, so their programs are assumed to exist.
 
+use crate::Catalog;
+use crate::ImageUserSpec;
+use crate::Program;
+use crate::ProgramModel;
 use crate::api::pod_volumes::{Volume, VolumeMount};
 use crate::api::{Container, PodSpec};
 use crate::catalog_rule_types::ImageContents;
@@ -9,7 +13,6 @@ use crate::container_index::ContainerIndex;
 use crate::reference::{repository, tag};
 use crate::rules::default_user;
 use crate::word_list::ContainsName as _;
-use crate::{Catalog, ImageUserSpec, Program, ProgramModel};
 
 use super::command_duration_models::contains_word;
 

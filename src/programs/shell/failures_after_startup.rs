@@ -1,5 +1,7 @@
 //! Programs that fail after startup, because their database is unreachable or by design.
 
+use crate::Catalog;
+use crate::ProgramModel;
 use crate::api::Container;
 use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_probes::Probe;
@@ -7,7 +9,6 @@ use crate::catalog_rule_types::Dependency;
 use crate::kernel::Span;
 use crate::probe_outcome::ProbeOutcome;
 use crate::word_list::ContainsName as _;
-use crate::{Catalog, ProgramModel};
 
 use super::contacted_hosts::{ContactedHost, classify_url};
 use super::{CommandBehavior, ProcessEnd, ServiceDependency, ServiceLookup, exits_without_command};

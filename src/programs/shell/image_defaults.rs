@@ -1,11 +1,13 @@
 //! The default command and ports of an image, used where the manifest does not specify everything.
 
+use crate::Catalog;
+use crate::Program;
+use crate::ProgramModel;
 use crate::api::pod::RestartPolicy;
 use crate::api::{Container, PodSpec, Str};
 use crate::catalog_rule_types::{DefaultBehavior, Entrypoint};
 use crate::container_index::ContainerIndex;
 use crate::reference::{may_be_private, repository, tag};
-use crate::{Catalog, Program, ProgramModel};
 
 use super::command_duration_models::contains_word;
 use super::container_filesystem::{PATH, is_invalid_program_name, is_within_dir};

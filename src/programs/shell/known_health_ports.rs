@@ -1,11 +1,12 @@
 //! The health check ports of well-known programs, which probes use and manifests seldom list. Some
 //! programs open theirs only when configured to.
 
+use crate::Catalog;
+use crate::ProgramModel;
 use crate::api::Container;
 use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_probes::HttpGetAction;
 use crate::reference::{tag, version};
-use crate::{Catalog, ProgramModel};
 
 const KEYCLOAK_CONFIG_DIR: &str = "/opt/keycloak/conf";
 /// The first Keycloak version that serves health checks on management port 9000.

@@ -4,12 +4,13 @@
 
 use serde_json::Value;
 
+use crate::Catalog;
+use crate::ProgramModel;
 use crate::api::{Container, PodSpec};
 use crate::catalog_rule_types::StartupWrites;
 use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
 use crate::reference::{tag, version};
-use crate::{Catalog, ProgramModel};
 
 use super::command_duration_models::Argument;
 use super::container_filesystem::ContainerFs;

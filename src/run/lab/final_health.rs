@@ -6,16 +6,16 @@
 mod broken_routes;
 mod dump_baseline;
 mod failed_commands;
+mod jobs;
 mod object_index;
 mod stale_status;
 mod unbound_claims;
 
 use crate::api::gateway::HTTP_ROUTE;
-use crate::api::job::{COMPLETE, FAILED};
 use crate::api::pod_status::{ContainerState, ContainerStatus};
 use crate::api::{
-    ConditionStatus, Container, HorizontalPodAutoscaler, Job, Kind, Object, ObjectKey, Pod,
-    PodPhase, Resource as _, Service, Str, prometheus_operator, well_known_constants,
+    ConditionStatus, Container, HorizontalPodAutoscaler, Kind, Object, ObjectKey, Pod, PodPhase,
+    Resource as _, Service, Str, prometheus_operator, well_known_constants,
 };
 use crate::controllers::hpa::desired_replicas::{
     ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE,
@@ -30,6 +30,7 @@ use crate::wire::cri::ContainerIndex;
 
 use super::Run;
 pub use failed_commands::{CommandFailure, failed_commands};
+use jobs::{check_cron_job, check_job};
 use object_index::FinalStateIndex;
 pub use stale_status::{ControlPlaneOutage, control_plane_outage};
 
@@ -454,51 +455,4 @@ fn listening_ports(catalog: &Catalog, pod: &Pod) -> Option<Vec<i32>> {
         spec.init_containers.iter().any(|container| container.restart_policy.is_some());
     let ports: Option<Vec<Vec<i32>>> = spec.containers.iter().zip(first..).map(ports_of).collect();
     ports.filter(|_| !has_sidecars).map(|ports| ports.concat())
-}
-
-/// `Ok` if the Job is complete or running, `Err` if it is failing, `None` if it is too early to tell.
-fn check_job(
-    job: &Job,
-    model: &CommittedState,
-    now: SimTime,
-) -> Option<Result<(), UnhealthyReason>> {
-    let conditions = &job.status.conditions;
-    if conditions.is_true(&COMPLETE) || job.spec.suspend || job.spec.parallelism == Some(0) {
-        return Some(Ok(()));
-    }
-    if let Some(failed) = conditions.get(&FAILED).filter(|_| conditions.is_true(&FAILED)) {
-        return Some(Err(UnhealthyReason::GaveUp(failed.reason.clone())));
-    }
-    let pods = model.pods_of(Kind::Job, &job.metadata.key());
-    let failed = pods.iter().find(|pod| pod.status.phase == PodPhase::Failed || is_blocked(pod));
-    let restarted = pods.iter().find(|pod| {
-        pod.status
-            .container_statuses
-            .iter()
-            .any(|container| container.restart_count > 0 && restarted_recently(container, now))
-    });
-    if let Some(pod) = failed {
-        return Some(Err(UnhealthyReason::Pod(pod.metadata.key())));
-    }
-    if let Some(pod) = restarted {
-        return Some(Err(UnhealthyReason::Again(pod.metadata.key())));
-    }
-    if pods.iter().any(|pod| pod.is_ready()) {
-        return Some(Ok(()));
-    }
-    let young =
-        job.metadata.creation_timestamp.is_none_or(|at| now.since(at.0) <= JOB_START_TIMEOUT);
-    let waits = pods.first().map(|pod| UnhealthyReason::Pod(pod.metadata.key()));
-    (!young).then(|| Err(waits.unwrap_or(UnhealthyReason::TooFew { ready: 0, wanted: 1 })))
-}
-
-/// A CronJob has the health of its newest Job with a known result.
-fn check_cron_job(
-    object: &Object,
-    index: &FinalStateIndex<'_>,
-    now: SimTime,
-) -> Option<UnhealthyReason> {
-    let (model, mut jobs) = (index.model, index.jobs.get(&object.meta().uid)?.clone());
-    jobs.sort_by_key(|job| std::cmp::Reverse(job.metadata.creation_timestamp));
-    jobs.into_iter().find_map(|job| check_job(job, model, now))?.err()
 }

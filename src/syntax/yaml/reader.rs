@@ -16,10 +16,11 @@ use super::rewrite_lenient_syntax::{OffsetMap, SyntaxFixups};
 use super::{block_sections, merge_keys, text_prescan};
 use crate::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::kernel::OrderedMap;
+use crate::limits;
+use crate::lookalike_characters;
 use crate::source::{FileId, SourceFile, SourceLocation, Span};
 use crate::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::texts::diagnostics::{input, yaml_syntax};
-use crate::{limits, lookalike_characters};
 
 /// One document of a file.
 #[derive(Clone, Debug, PartialEq)]

@@ -15,7 +15,7 @@ pub mod schedule_times;
 mod sync;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_cronjob::*;
+pub use crate::controllers::aliases::cronjob::*;
 #[cfg(test)]
 mod tests;
 

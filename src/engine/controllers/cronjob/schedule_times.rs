@@ -8,7 +8,7 @@ use crate::api::time_zone::UnixSeconds;
 use crate::kernel::Span;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_cronjob_schedule_times::*;
+pub use crate::controllers::aliases::cronjob_schedule_times::*;
 
 /// The margin for clock skew added to the requeue delay.
 ///

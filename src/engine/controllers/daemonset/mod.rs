@@ -41,7 +41,7 @@ use sync::DaemonSetSoftState;
 pub use sync::DaemonSetSync;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_daemonset::*;
+pub use crate::controllers::aliases::daemonset::*;
 
 /// The initial and maximum backoff before a failed pod is replaced.
 /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/apps.go

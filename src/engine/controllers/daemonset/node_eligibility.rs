@@ -24,7 +24,7 @@ use super::super::controller_ref_manager::owner_reference;
 use super::super::controller_revisions::LABEL_REVISION;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_daemonset_node_eligibility::*;
+pub use crate::controllers::aliases::daemonset_node_eligibility::*;
 
 /// The taint on a node whose network is not configured. Source: kubernetes/api:core/v1/well_known_taints.go.
 const TAINT_NETWORK_UNAVAILABLE: Str = arcstr::literal!("node.kubernetes.io/network-unavailable");

@@ -15,7 +15,7 @@ use super::node_eligibility::{EligibilityResult, NodeEligibility, target_node};
 use super::per_node_status::{DaemonNodeState, NodeCounts};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_daemonset_plan_pod_changes::*;
+pub use crate::controllers::aliases::daemonset_plan_pod_changes::*;
 
 /// A node's pod of the current revision and its pod of an older one.
 type NewAndOld = (Option<Arc<Pod>>, Option<Arc<Pod>>);

@@ -29,7 +29,7 @@ mod sync;
 pub mod template_hash;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_deployment::*;
+pub use crate::controllers::aliases::deployment::*;
 
 #[cfg(test)]
 mod tests;

@@ -13,7 +13,7 @@ use super::replica_counts::{
 };
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_deployment_proportional_scaling::*;
+pub use crate::controllers::aliases::deployment_proportional_scaling::*;
 
 /// Scales a ReplicaSet, or only updates its annotations if `from == to`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,7 +13,7 @@ use crate::api::deployment::{RollingUpdate, StrategyType};
 use crate::api::{Deployment, IntOrString, ReplicaSet, Str};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_deployment_replica_counts::*;
+pub use crate::controllers::aliases::deployment_replica_counts::*;
 
 /// The annotation that records the Deployment's replica count when it last scaled this ReplicaSet.
 pub const ANNOTATION_DESIRED_REPLICAS: Str =

@@ -18,7 +18,7 @@ use super::replica_counts::{
 };
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_deployment_revision_history::*;
+pub use crate::controllers::aliases::deployment_revision_history::*;
 
 /// The annotation that lists a ReplicaSet's previous revision numbers after rollbacks.
 pub const ANNOTATION_REVISION_HISTORY: Str =

@@ -14,7 +14,7 @@ use super::replica_counts::{
 };
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_deployment_rolling_update::*;
+pub use crate::controllers::aliases::deployment_rolling_update::*;
 
 /// The next scale operations of the rollout, in order. Empty if the rollout must wait.
 pub fn next_rollout_step(

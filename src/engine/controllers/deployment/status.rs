@@ -17,7 +17,7 @@ use super::replica_counts::{
 };
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_deployment_status::*;
+pub use crate::controllers::aliases::deployment_status::*;
 
 /// Reasons for Deployment conditions.
 pub mod reason {

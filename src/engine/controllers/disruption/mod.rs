@@ -11,7 +11,7 @@
 pub mod status;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_disruption::*;
+pub use crate::controllers::aliases::disruption::*;
 
 use std::sync::Arc;
 

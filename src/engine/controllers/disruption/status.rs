@@ -16,7 +16,7 @@ use crate::kernel::{OrderedMap, Span};
 use super::super::informers::Caches;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_disruption_status::*;
+pub use crate::controllers::aliases::disruption_status::*;
 
 /// How long an evicted pod counts as disrupted if its deletion is not observed.
 /// Source: as above, `DeletionTimeout`.

@@ -11,7 +11,7 @@ use crate::api::{EndpointSlice, Str};
 use crate::kernel::{OrderedSet, SharedMap};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_endpoint_slice_changes_since_sync::*;
+pub use crate::controllers::aliases::endpoint_slice_changes_since_sync::*;
 
 /// The changes affecting one Service since its last sync.
 #[derive(Clone, Debug, Default)]

@@ -26,7 +26,7 @@ pub mod slice_version_tracker;
 pub mod topology_hints;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_endpoint_slice::*;
+pub use crate::controllers::aliases::endpoint_slice::*;
 
 use std::sync::Arc;
 

@@ -16,7 +16,7 @@ use crate::client::SelectorIndex;
 use crate::kernel::OrderedMap;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_endpoint_slice_pods_to_endpoints::*;
+pub use crate::controllers::aliases::endpoint_slice_pods_to_endpoints::*;
 
 /// The default port protocol.
 const TCP: Str = arcstr::literal!("TCP");

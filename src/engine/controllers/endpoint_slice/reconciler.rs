@@ -18,7 +18,7 @@ use super::changes_since_sync::SyncScope;
 use super::pods_to_endpoints::{DesiredEndpoints, EndpointGroup, endpoint_id};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_endpoint_slice_reconciler::*;
+pub use crate::controllers::aliases::endpoint_slice_reconciler::*;
 
 /// The label that identifies a slice's managing controller.
 /// Source: kubernetes/api:discovery/v1/well_known_labels.go `LabelManagedBy`.

@@ -7,7 +7,7 @@ use crate::api::{EndpointSlice, ObjectKey, Uid};
 use crate::kernel::OrderedMap;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_endpoint_slice_slice_version_tracker::*;
+pub use crate::controllers::aliases::endpoint_slice_slice_version_tracker::*;
 
 /// The expected cache state of one slice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -17,7 +17,7 @@ use super::super::controller_trait::{ControllerView, PendingEvent};
 use super::reconciler::SliceChanges;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_endpoint_slice_topology_hints::*;
+pub use crate::controllers::aliases::endpoint_slice_topology_hints::*;
 
 /// Control-plane nodes are excluded from the allocation.
 /// Source: topologycache.go `hasExcludedLabels`.

@@ -20,7 +20,7 @@ use super::scaling_behavior::{
 use super::stabilization::{Recommendation, stabilize, stabilize_down};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_hpa_desired_replicas::*;
+pub use crate::controllers::aliases::hpa_desired_replicas::*;
 
 /// Condition: the target's scale can be read and written.
 pub const ABLE_TO_SCALE: Str = arcstr::literal!("AbleToScale");

@@ -33,7 +33,7 @@ pub mod scaling_behavior;
 pub mod stabilization;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_hpa::*;
+pub use crate::controllers::aliases::hpa::*;
 
 use std::sync::Arc;
 

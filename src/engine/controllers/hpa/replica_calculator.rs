@@ -23,7 +23,7 @@ use super::config::Config;
 use super::resource_requests::calculate_requests;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_hpa_replica_calculator::*;
+pub use crate::controllers::aliases::hpa_replica_calculator::*;
 
 /// One usage sample of a pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -12,7 +12,7 @@ use super::replica_calculator::ceil;
 use super::stabilization::StabilizationWindows;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_hpa_scaling_behavior::*;
+pub use crate::controllers::aliases::hpa_scaling_behavior::*;
 
 /// Selects among several policies.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use crate::api::{Str, Time};
 use crate::kernel::Span;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_hpa_stabilization::*;
+pub use crate::controllers::aliases::hpa_stabilization::*;
 
 /// A past replica recommendation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

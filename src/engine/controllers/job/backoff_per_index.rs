@@ -16,7 +16,7 @@ use super::policy::{is_failed, match_failure_policy};
 use super::sync_plan::has_tracking_finalizer;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_job_backoff_per_index::*;
+pub use crate::controllers::aliases::job_backoff_per_index::*;
 
 /// The annotation that holds the number of earlier failures of the pod's index.
 /// Source: kubernetes/api:batch/v1/types.go `JobIndexFailureCountAnnotation`.

@@ -10,7 +10,7 @@ use crate::api::{Pod, Str};
 use super::super::replicaset::deletion_order::DeletionOrder;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_job_completion_indexes::*;
+pub use crate::controllers::aliases::job_completion_indexes::*;
 
 /// The annotation and label that hold a pod's completion index.
 /// Source: kubernetes/api:batch/v1/types.go `JobCompletionIndexAnnotation`.

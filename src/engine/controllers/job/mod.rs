@@ -29,7 +29,7 @@ mod tests;
 pub mod ttl_after_finished;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_job::*;
+pub use crate::controllers::aliases::job::*;
 
 use std::sync::Arc;
 

@@ -11,7 +11,7 @@ use crate::api::{ConditionStatus, Pod, Time};
 use crate::kernel::{SimTime, Span};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_job_pod_failure_backoff::*;
+pub use crate::controllers::aliases::job_pod_failure_backoff::*;
 
 /// The delay after the first failure.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `DefaultJobPodFailureBackOff`.

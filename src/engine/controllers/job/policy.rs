@@ -11,7 +11,7 @@ use crate::api::{Job, Pod, PodPhase};
 use super::completion_indexes::IndexIntervals;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_job_policy::*;
+pub use crate::controllers::aliases::job_policy::*;
 
 /// The result of applying the pod failure policy to a failed pod.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -23,7 +23,7 @@ use super::pod_failure_backoff::{self, BackoffRecord};
 use super::policy::{self, is_failed, match_failure_policy};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_job_plan::*;
+pub use crate::controllers::aliases::job_plan::*;
 
 /// The maximum number of pods that one sync creates or deletes.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `MaxPodCreateDeletePerSync`.

@@ -16,7 +16,7 @@ use crate::api::{Kind, Node, Resource, Str, Taint, TaintEffect, Time};
 use crate::wire::api::{ApiCall, Patch};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_node_lifecycle_condition_taints::*;
+pub use crate::controllers::aliases::node_lifecycle_condition_taints::*;
 
 const NETWORK_UNAVAILABLE: Str = arcstr::literal!("NetworkUnavailable");
 const TAINT_NETWORK_UNAVAILABLE: Str = arcstr::literal!("node.kubernetes.io/network-unavailable");

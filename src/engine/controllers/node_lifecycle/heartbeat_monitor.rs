@@ -14,7 +14,7 @@ use crate::kernel::Span;
 use super::config::Config;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_node_lifecycle_heartbeat_monitor::*;
+pub use crate::controllers::aliases::node_lifecycle_heartbeat_monitor::*;
 
 /// The reason of a condition that the kubelet never reported.
 pub const NODE_STATUS_NEVER_UPDATED: Str = arcstr::literal!("NodeStatusNeverUpdated");

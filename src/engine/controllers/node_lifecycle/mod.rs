@@ -48,7 +48,7 @@ use heartbeat_monitor::NodeHealthData;
 use zone_eviction_rates::{DisruptionChange, NodeZone, ReadyCounts, ZoneTracker};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_node_lifecycle::*;
+pub use crate::controllers::aliases::node_lifecycle::*;
 
 /// The number of workers.
 /// Source: kubernetes/kubernetes:pkg/controller/nodelifecycle/node_lifecycle_controller.go

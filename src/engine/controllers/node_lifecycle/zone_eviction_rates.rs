@@ -17,7 +17,7 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use super::config::Config;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_node_lifecycle_zone_eviction_rates::*;
+pub use crate::controllers::aliases::node_lifecycle_zone_eviction_rates::*;
 
 /// Nodes with this label are ignored when computing a zone's state.
 /// Source: kubernetes/api:core/v1/well_known_labels.go `LabelNodeExcludeDisruption`.

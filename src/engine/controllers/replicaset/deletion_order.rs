@@ -13,7 +13,7 @@ use crate::api::{Pod, PodPhase, Str, Time};
 use crate::kernel::OrderedMap;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_replicaset_deletion_order::*;
+pub use crate::controllers::aliases::replicaset_deletion_order::*;
 
 /// Pods with a higher cost are deleted later. A missing or invalid value counts as 0.
 pub const ANNOTATION_DELETION_COST: Str =

@@ -23,7 +23,7 @@ pub mod deletion_order;
 pub mod status;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_replicaset::*;
+pub use crate::controllers::aliases::replicaset::*;
 #[cfg(test)]
 mod tests;
 

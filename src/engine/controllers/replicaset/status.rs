@@ -12,7 +12,7 @@ use crate::kernel::Span;
 use super::super::pod_counts_by_owner::{PodGroupCounts, uses_per_pod_labels};
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_replicaset_status::*;
+pub use crate::controllers::aliases::replicaset_status::*;
 
 /// Whether the pod has been ready for `min_ready_seconds`.
 pub fn is_available(pod: &Pod, min_ready_seconds: i32, now: Time) -> bool {

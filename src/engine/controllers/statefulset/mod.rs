@@ -24,7 +24,7 @@ pub mod status;
 mod sync;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_statefulset::*;
+pub use crate::controllers::aliases::statefulset::*;
 #[cfg(test)]
 mod tests;
 

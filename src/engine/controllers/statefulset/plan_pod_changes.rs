@@ -23,7 +23,7 @@ use super::pod_identity::{self, TemplateRevision, revision_of};
 use super::pvc_retention;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_statefulset_plan_pod_changes::*;
+pub use crate::controllers::aliases::statefulset_plan_pod_changes::*;
 
 /// The maximum number of pods processed at once.
 /// Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_control.go `MaxBatchSize`.

@@ -14,7 +14,7 @@ use super::super::controller_ref_manager::owner_reference;
 use super::super::controller_revisions::LABEL_REVISION;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_statefulset_pod_identity::*;
+pub use crate::controllers::aliases::statefulset_pod_identity::*;
 
 /// The label that holds the pod's name, so that a Service can select a single pod.
 /// Source: kubernetes/api:apps/v1/types.go `StatefulSetPodNameLabel`.

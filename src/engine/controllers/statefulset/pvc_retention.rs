@@ -17,7 +17,7 @@ use super::super::controller_ref_manager::owner_reference;
 use super::pod_identity;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_statefulset_pvc_retention::*;
+pub use crate::controllers::aliases::statefulset_pvc_retention::*;
 
 /// Compares kind and name, but not UID.
 fn refers_to(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool {

@@ -12,7 +12,7 @@ use super::super::replicaset::status::is_available;
 use super::pod_identity::revision_of;
 
 #[doc(hidden)]
-pub use crate::aliases::controllers_statefulset_status::*;
+pub use crate::controllers::aliases::statefulset_status::*;
 
 /// Computes the status from the pods.
 pub fn calculate_status(

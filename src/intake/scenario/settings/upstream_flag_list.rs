@@ -12,7 +12,9 @@ use super::{list_valued_flags, names_match, settings_named, split_component};
 pub struct UpstreamName {
     /// The component; `Kubernetes` for a feature gate, which all of them accept.
     pub component: &'static str,
+    /// The name as the component spells it.
     pub name: &'static str,
+    /// Where the component accepts the name.
     pub origin: SettingOrigin,
 }
 

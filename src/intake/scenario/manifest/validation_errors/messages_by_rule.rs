@@ -1,10 +1,14 @@
 //! Dedicated diagnostics for particular validation rules: a table by rule, and the message of each.
 
+mod pod_spec;
+mod service;
+
 use super::LocatedFieldError;
-use super::locate_field_path::{FieldLocation, first_key_span};
+use super::locate_field_path::FieldLocation;
 use crate::api::name_syntax::{is_dns1123_label, is_dns1123_subdomain, is_port_name};
+use crate::api::validation::ErrorType;
 use crate::api::validation::ErrorType::{
-    self, Duplicate, Forbidden, Invalid, NotFound, NotSupported, Required,
+    Duplicate, Forbidden, Invalid, NotFound, NotSupported, Required,
 };
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
@@ -12,6 +16,11 @@ use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::texts::diagnostics::{CodeText, SecondaryLabel, api_validation, schema_mismatch};
+use pod_spec::{
+    forbidden_init_field, invalid_job_restart_policy, invalid_restart_policy, no_handler,
+    two_handlers, unknown_volume,
+};
+use service::{missing_external_name, missing_port_name, missing_service_ports};
 
 /// Builds the diagnostics for an error, or none if it does not apply.
 type RuleReporter = fn(&LocatedFieldError<'_>, &DeserializeContext<'_>) -> Vec<Diagnostic>;
@@ -389,104 +398,6 @@ fn duplicate_name(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) ->
         duplicate.also(cx.place(*first), SecondaryLabel::FirstHere)
     };
     others.iter().map(duplicate).collect()
-}
-
-fn unknown_volume(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
-    let offset =
-        issue.error.path.rfind(".initContainers[").or(issue.error.path.rfind(".containers["));
-    let Some(spec) = offset.and_then(|end| issue.error.path.get(..end)) else { return Vec::new() };
-    let spec = FieldLocation::find(issue.root, spec);
-    let volumes = spec.node().and_then(|spec| spec.get("volumes"));
-    let volumes = volumes.map(SyntaxNode::items).unwrap_or_default();
-    let candidates: Vec<&str> =
-        volumes.iter().filter_map(|node| node.get("name")?.text()).collect();
-    let value = issue.value();
-    let bad = Diagnostic::error(&api_validation::UNKNOWN_VOLUME, issue.location(cx));
-    vec![bad.arg("name", value.as_str()).suggest(nearest(&value, candidates))]
-}
-
-fn forbidden_init_field(
-    issue: &LocatedFieldError<'_>,
-    cx: &DeserializeContext<'_>,
-) -> Vec<Diagnostic> {
-    let bad = |entry: &MapEntry| {
-        Diagnostic::error(&api_validation::INIT_CONTAINER_FIELD_FORBIDDEN, cx.place(entry.key_span))
-            .arg("field", entry.key.as_str())
-    };
-    issue.field.key().map(bad).into_iter().collect()
-}
-
-fn no_handler(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
-    let Some(probe) = issue.field.node() else { return Vec::new() };
-    let bad =
-        Diagnostic::error(&api_validation::PROBE_WITHOUT_HANDLER, cx.place(first_key_span(probe)));
-    vec![bad.arg("path", issue.field.path.as_str())]
-}
-
-fn two_handlers(issue: &LocatedFieldError<'_>, cx: &DeserializeContext<'_>) -> Vec<Diagnostic> {
-    let handlers = ["exec", "httpGet", "tcpSocket", "grpc"];
-    let entries = issue.field.ancestor(1).entries().iter();
-    let mut present = entries.filter(|entry| handlers.contains(&entry.key.as_str()));
-    let (Some(first), Some(second)) = (present.next(), present.next()) else { return Vec::new() };
-    let path = issue.field.path.rsplit_once('.').map_or("", |(probe, _)| probe);
-    let location = cx.place(second.key_span);
-    let bad =
-        Diagnostic::error(&api_validation::PROBE_WITH_TWO_HANDLERS, location).arg("path", path);
-    vec![bad.also(cx.place(first.key_span), SecondaryLabel::FirstHere)]
-}
-
-fn restart_policy_span(issue: &LocatedFieldError<'_>) -> Span {
-    issue.field.node().map_or_else(|| first_key_span(issue.field.ancestor(1)), |node| node.span)
-}
-
-fn invalid_job_restart_policy(
-    issue: &LocatedFieldError<'_>,
-    cx: &DeserializeContext<'_>,
-) -> Vec<Diagnostic> {
-    vec![Diagnostic::error(
-        &api_validation::JOB_RESTART_POLICY,
-        cx.place(restart_policy_span(issue)),
-    )]
-}
-
-fn invalid_restart_policy(
-    issue: &LocatedFieldError<'_>,
-    cx: &DeserializeContext<'_>,
-) -> Vec<Diagnostic> {
-    let bad =
-        Diagnostic::error(&api_validation::RESTART_POLICY, cx.place(restart_policy_span(issue)));
-    vec![bad.arg("kind", issue.kind).arg("found", issue.value())]
-}
-
-fn missing_service_ports(
-    issue: &LocatedFieldError<'_>,
-    cx: &DeserializeContext<'_>,
-) -> Vec<Diagnostic> {
-    let Some(spec) = issue.root.get("spec").filter(|_| issue.kind == "Service") else {
-        return Vec::new();
-    };
-    vec![Diagnostic::error(&api_validation::SERVICE_WITHOUT_PORTS, cx.place(first_key_span(spec)))]
-}
-
-fn missing_external_name(
-    issue: &LocatedFieldError<'_>,
-    cx: &DeserializeContext<'_>,
-) -> Vec<Diagnostic> {
-    let kind = issue.root.at(&["spec", "type"]);
-    let bad = |kind: &SyntaxNode| {
-        Diagnostic::error(&api_validation::EXTERNAL_NAME_MISSING, cx.place(kind.span))
-    };
-    kind.map(bad).into_iter().collect()
-}
-
-fn missing_port_name(
-    issue: &LocatedFieldError<'_>,
-    cx: &DeserializeContext<'_>,
-) -> Vec<Diagnostic> {
-    let is_port = issue.kind == "Service" && issue.error.path.starts_with("spec.ports[");
-    let port = issue.field.ancestor(1);
-    let bad = Diagnostic::error(&api_validation::PORT_NEEDS_NAME, cx.place(first_key_span(port)));
-    if is_port { vec![bad] } else { Vec::new() }
 }
 
 /// `data[tls.key]`

@@ -1,0 +1,148 @@
+//! Shows the result of grading an exercise.
+
+use crate::course::exercise_attempt::FIRST_SEED;
+use crate::course::{ExerciseAttempt, GradedRun};
+use crate::dashboard::app::Effect;
+use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
+use crate::dashboard::app::open_scenario_state::{Branch, LoadedScenario, OpenScenario};
+use crate::dashboard::app::selection::Pane;
+use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::exercise_panel::{
+    GradingStatus, SeedResults, TaskItem, next_unfinished_exercise,
+};
+use crate::dashboard::page_model::Role;
+use crate::dashboard::screen_model::Focus;
+use crate::dashboard::selectable_lines::LineSelection;
+use crate::lab::{RunOptions, Timeline};
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+
+use super::super::Exercises;
+use super::{close_stale_overlay, save_notice, scenario_for_attempt};
+
+impl Exercises {
+    pub(super) fn on_graded(
+        &mut self,
+        ui: &mut UiState,
+        kubectl: &mut KubectlPrompt,
+        (text, attempt): (String, Box<ExerciseAttempt>),
+        saved: bool,
+    ) {
+        let lang = ui.display.lang;
+        let Some(exercise_session) = &mut self.exercise_session else { return };
+        let id = exercise_session.exercise.id.clone();
+        let verdict = &attempt.verdict;
+        if saved {
+            ui.notice = None;
+        }
+        // A save without changes does not count as an attempt.
+        if saved && text != exercise_session.text && exercise_session.revision.counts(verdict) {
+            self.progress.tried(&id, &attempt.work, verdict);
+            ui.effects.push(Effect::Progress(id.clone()));
+        }
+        // Answers are graded on one seed. Scenarios must also pass the additional seeds.
+        if verdict.passed() && !exercise_session.exercise.needs_more_seeds() {
+            self.progress.solved(&id, &text, 0);
+            ui.effects.push(Effect::Progress(id.clone()));
+        }
+        let first = verdict.lines.iter().position(|line| !line.held).map(TaskItem::Line);
+        let unanswered = verdict.open.first().cloned();
+        let open = unanswered.clone().map(TaskItem::Question);
+        // Selecting the link to the next exercise also scrolls the explanation above it into view.
+        let solved = verdict.passed() && !exercise_session.exercise.needs_more_seeds();
+        let next = next_unfinished_exercise(&id, |id| self.progress.state(id)).filter(|_| solved);
+        let item = first.or(open).or(next.map(|next| TaskItem::Exercise(next.to_owned())));
+        // A newly opened exercise shows its task first.
+        let selected = item.filter(|_| saved).map(|item| LineSelection::On(item.target()));
+        let is_new = self.progress.exercises.get(&id).is_none_or(|record| record.attempts == 0);
+        let is_repair = !exercise_session.exercise.kind.answers();
+        let selected = selected.or((is_new && is_repair).then_some(LineSelection::Line(0, 0)));
+        let opened = scenario_for_attempt(&exercise_session.exercise, &text, &attempt);
+        let (passed, toast) = (verdict.passed(), save_notice(&attempt, lang));
+        let cases: Vec<_> = attempt.runs.iter().skip(1).cloned().collect();
+        let is_answering = std::mem::take(&mut exercise_session.is_answering);
+        exercise_session.text = text;
+        exercise_session.seeds = SeedResults::default();
+        exercise_session.status = GradingStatus::Judged(attempt);
+        exercise_session.pane = Pane::default();
+        exercise_session.pane.selected = selected;
+        if self.is_in_incident() {
+            self.show_incident(ui, kubectl, saved);
+        } else {
+            let old = ui.session.take();
+            close_stale_overlay(ui);
+            if let Some(opened) = opened {
+                self.open_graded_runs(ui, opened, (old, cases), passed);
+            }
+        }
+        if saved && (passed || !kubectl.is_in_kubectl(ui)) {
+            // Acknowledge a save regardless of which panel has focus.
+            let solved = passed && self.is_done();
+            let toast = if solved {
+                (Role::Good, ui.words().text(ExercisePanelText::SolvedNow))
+            } else {
+                toast
+            };
+            if self.seed_check_status(ui).is_none() {
+                ui.notify(toast.0, toast.1);
+            }
+            ui.close_hint(solved);
+        }
+        // A prediction exercise has no run to inspect, so go straight to the next question.
+        if let Some(name) = unanswered.filter(|_| is_answering && ui.session.is_none()) {
+            self.prompt_for_answer(ui, &name);
+        }
+    }
+
+    /// Opens the graded runs as branches, keeping the previous view and time.
+    fn open_graded_runs(
+        &mut self,
+        ui: &mut UiState,
+        opened: LoadedScenario,
+        (old, cases): (Option<Box<OpenScenario>>, Vec<GradedRun>),
+        passed: bool,
+    ) {
+        let Some(exercise_session) = &mut self.exercise_session else { return };
+        match OpenScenario::new(opened) {
+            Ok(mut session) => {
+                session.task_pane = exercise_session.pane.clone();
+                session.focus = Focus::Task;
+                for case in cases {
+                    let name = case.case.clone().unwrap_or_default();
+                    let origin = Some((case.case, FIRST_SEED));
+                    // Cannot fail: the grader has already built this plan.
+                    if let Ok(timeline) = Timeline::new(case.plan, RunOptions::default()) {
+                        session.branches.push(Branch { name, text: None, timeline, origin });
+                    }
+                }
+                // Marks and notes must not reveal the answers.
+                session.hides_future = exercise_session.exercise.kind.answers() && !passed;
+                session.has_open_questions = session.hides_future;
+                let is_first = old.is_none();
+                if let Some(old) = old {
+                    session.inherit_state_from(*old);
+                }
+                ui.session = Some(Box::new(session));
+                ui.open_count += 1;
+                if is_first {
+                    self.show_first_violation(ui);
+                }
+            }
+            Err(error) => exercise_session.status = GradingStatus::Wrong(error.to_string()),
+        }
+    }
+
+    /// Jumps to the first violation when a graded run opens.
+    fn show_first_violation(&self, ui: &mut UiState) {
+        let has_violation =
+            self.selected_check(ui).is_some_and(|(_, line)| !line.held && line.at.is_some());
+        // Preserve the notice that is already shown.
+        let notice = ui.notice.take();
+        if has_violation {
+            self.go_to_selected_check(ui);
+        }
+        ui.notice = notice;
+        if let Some(session) = &mut ui.session {
+            session.focus = Focus::Task;
+        }
+    }
+}

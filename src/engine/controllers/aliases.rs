@@ -1,0 +1,421 @@
+//! Released names of the controller items that have been renamed since, by parent module.
+
+pub(crate) mod root {
+    pub use crate::controllers::QueueStatus as Desk;
+    pub use crate::controllers::controller_ref_manager as claim;
+    pub use crate::controllers::controller_revisions as revisions;
+    pub use crate::controllers::controller_trait as reconcile;
+    pub use crate::controllers::enqueue_causes as causes;
+    pub use crate::controllers::informers as caches;
+    pub use crate::controllers::longhorn_pod_labels as longhorn_manager;
+    pub use crate::controllers::pod_control as adoption;
+    pub use crate::controllers::pod_counts_by_owner as pod_counts;
+    pub use crate::controllers::pods_by_pvc as claim_users;
+    pub use crate::controllers::work_queue_runner as runner;
+}
+
+pub(crate) mod cronjob {
+    pub use crate::controllers::cronjob::CronJobSync as Look;
+    pub use crate::controllers::cronjob::compare_by_start_time as by_start;
+    pub use crate::controllers::cronjob::schedule_times as missed;
+}
+
+pub(crate) mod deployment {
+    pub use crate::controllers::deployment::DeploymentSync as Look;
+    pub use crate::controllers::deployment::proportional_scaling as scale;
+    pub use crate::controllers::deployment::replica_counts as util;
+    pub use crate::controllers::deployment::revision_history as history;
+    pub use crate::controllers::deployment::rolling_update as rolling;
+    pub use crate::controllers::deployment::template_hash as template;
+}
+
+pub(crate) mod disruption {
+    pub use crate::controllers::disruption::status as count;
+}
+
+pub(crate) mod endpoint_slice {
+    pub use crate::controllers::endpoint_slice::PendingSliceWrites as Writing;
+    pub use crate::controllers::endpoint_slice::changes_since_sync as known;
+    pub use crate::controllers::endpoint_slice::pods_to_endpoints as endpoints;
+    pub use crate::controllers::endpoint_slice::reconciler as packing;
+    pub use crate::controllers::endpoint_slice::slice_version_tracker as tracker;
+    pub use crate::controllers::endpoint_slice::topology_hints as topology;
+}
+
+pub(crate) mod hpa {
+    pub use crate::controllers::hpa::HpaPhase as Doing;
+    pub use crate::controllers::hpa::desired_replicas as decide;
+    pub use crate::controllers::hpa::replica_calculator as replica_calc;
+    pub use crate::controllers::hpa::scaling_behavior as behavior;
+    pub use crate::controllers::hpa::stabilization as stabilize;
+}
+
+pub(crate) mod job {
+    pub use crate::controllers::job::JobQueueKey as Key;
+    pub use crate::controllers::job::JobSync as Look;
+    pub use crate::controllers::job::backoff_per_index as per_index;
+    pub use crate::controllers::job::completion_indexes as indexes;
+    pub use crate::controllers::job::pod_failure_backoff as backoff;
+    pub use crate::controllers::job::sync_plan as plan;
+    pub use crate::controllers::job::sync_plan as course;
+    pub use crate::controllers::job::ttl_after_finished as ttl;
+}
+
+pub(crate) mod replicaset {
+    pub use crate::controllers::replicaset::ReplicaSetLike as Replicated;
+    pub use crate::controllers::replicaset::ReplicaSetSync as Look;
+    pub use crate::controllers::replicaset::deletion_order as ranking;
+}
+
+pub(crate) mod statefulset {
+    pub use crate::controllers::statefulset::StatefulSetSync as Look;
+    pub use crate::controllers::statefulset::plan_pod_changes as control;
+    pub use crate::controllers::statefulset::pod_identity as identity;
+    pub use crate::controllers::statefulset::pvc_retention as retention;
+    pub use crate::controllers::statefulset::truncate_history as superfluous;
+
+    /// The value of what was a unit struct.
+    #[expect(non_upper_case_globals, reason = "it has the name of the struct")]
+    pub const StatefulSetController: crate::controllers::statefulset::StatefulSetController =
+        crate::controllers::statefulset::StatefulSetController::NEW;
+}
+
+pub(crate) mod daemonset {
+    pub use crate::controllers::daemonset::DaemonSetSync as Look;
+    pub use crate::controllers::daemonset::node_eligibility as eligibility;
+    pub use crate::controllers::daemonset::plan_pod_changes as plan;
+}
+
+pub(crate) mod namespace {
+    pub use crate::controllers::namespace::NamespaceSyncPhase as Doing;
+}
+
+pub(crate) mod volume_binder {
+    pub use crate::controllers::volume_binder::VolumeBinderKey as Key;
+    pub use crate::controllers::volume_binder::VolumeBinderPhase as Doing;
+}
+
+pub(crate) mod pod_gc {
+    pub use crate::controllers::pod_gc::PodGcPhase as Doing;
+    pub use crate::controllers::pod_gc::{PodGcKey as Sweep, PodToDelete as Doomed};
+}
+
+pub(crate) mod volume_provisioner {
+    pub use crate::controllers::volume_provisioner::ProvisionerPhase as Doing;
+    pub use crate::controllers::volume_provisioner::{
+        PROVISION_DURATION as WORK_TIME, ProvisionerKey as Key,
+    };
+}
+
+pub(crate) mod garbage_collector {
+    pub use crate::controllers::garbage_collector::GcPhase as Doing;
+    pub use crate::controllers::garbage_collector::{GcTask as Work, ObjectIdentity as Identity};
+}
+
+pub(crate) mod node_lifecycle {
+    pub use crate::controllers::node_lifecycle::NodeLifecycleKey as Key;
+    pub use crate::controllers::node_lifecycle::NodeLifecyclePhase as Doing;
+    pub use crate::controllers::node_lifecycle::condition_taints as taints;
+    pub use crate::controllers::node_lifecycle::heartbeat_monitor as health;
+    pub use crate::controllers::node_lifecycle::zone_eviction_rates as zone;
+}
+
+pub(crate) mod runner {
+    pub use crate::controllers::work_queue_runner::QueueStatus as Desk;
+    pub use crate::controllers::work_queue_runner::{
+        ControllerEntry as Entry, DynRunner as Run, WorkerCallId as Place,
+    };
+}
+
+pub(crate) mod reconcile {
+    pub use crate::controllers::controller_trait::PendingEvent as Said;
+    pub use crate::controllers::controller_trait::{
+        CallResult as Answer, ControllerView as View, EventBuilder as Voice,
+        MetricsQuery as Question, NextStep as Next, QueueHandle as Queue, ReconcilePlan as Plan,
+        refetched_object as same_object, response_object as answered_object,
+    };
+}
+
+pub(crate) mod job_plan {
+    pub use crate::controllers::job::sync_plan::SyncPlan as Course;
+    pub use crate::controllers::job::sync_plan::{
+        JobAction as Work, JobActionResult as Outcome, JobEvent as Word, JobSnapshot as Known,
+        MAX_PODS_PER_SYNC as PODS_PER_LOOK_MAX, has_tracking_finalizer as is_tracked,
+        succeeded_indexes as done,
+    };
+}
+
+pub(crate) mod attach_detach {
+    pub use crate::controllers::attach_detach::{
+        ATTACH_DETACH_DURATION as WORK_TIME, needs_volumes as needs_disks,
+        new_attachment as attachment,
+    };
+}
+
+pub(crate) mod controller_ref_manager {
+    pub use crate::controllers::controller_ref_manager::{
+        OwnershipClaims as Claims, claim_objects as claim,
+    };
+}
+
+pub(crate) mod controller_revisions {
+    pub use crate::controllers::controller_revisions::{
+        DesiredRevision as Wanted, PendingRevisionCall as Seeking, RevisionHistory as History,
+        RevisionLookup as Found, RevisionOwner as Subject, RevisionSearch as Search,
+        RevisionSearchStep as Searched, delete_revision as delete, revision_hash as hash_of,
+        sort_revisions as sort,
+    };
+}
+
+pub(crate) mod cronjob_schedule_times {
+    pub use crate::controllers::cronjob::schedule_times::{
+        DueSchedules as Starts, MissedSchedules as Missed, NEXT_SCHEDULE_DELTA as DELTA,
+        due_schedules as starts, next_schedule_time as next,
+    };
+}
+
+pub(crate) mod daemonset_node_eligibility {
+    pub use crate::controllers::daemonset::node_eligibility::{
+        DaemonPodBuilder as Mould, EligibilityResult as Verdict, NodeEligibility as Eligibility,
+    };
+}
+
+pub(crate) mod daemonset_plan_pod_changes {
+    pub use crate::controllers::daemonset::plan_pod_changes::{
+        DaemonPodChanges as Changes, DaemonSetSnapshot as Survey,
+    };
+}
+
+pub(crate) mod deployment_proportional_scaling {
+    pub use crate::controllers::deployment::proportional_scaling::{
+        ScaleOperation as Resize, replica_set_fraction as fraction,
+        replica_set_proportion as proportion,
+    };
+}
+
+pub(crate) mod deployment_replica_counts {
+    pub use crate::controllers::deployment::replica_counts::{
+        compare_by_creation as by_creation, compare_by_size_then_newest as by_size_newer,
+        compare_by_size_then_oldest as by_size_older, filter_active as active,
+    };
+}
+
+pub(crate) mod deployment_revision_history {
+    pub use crate::controllers::deployment::revision_history::replica_sets_to_prune as superfluous;
+}
+
+pub(crate) mod deployment_rolling_update {
+    pub use crate::controllers::deployment::rolling_update::next_rollout_step as step;
+}
+
+pub(crate) mod deployment_status {
+    pub use crate::controllers::deployment::status::{
+        calculate_status as calculate, new_condition as condition, rollout_status as rollout,
+    };
+}
+
+pub(crate) mod disruption_status {
+    pub use crate::controllers::disruption::status::{
+        ExpectedPodCounts as Expected, compute_status as status, expected_pod_counts as expected,
+        fail_safe_status as failed,
+    };
+}
+
+pub(crate) mod endpoint_slice_changes_since_sync {
+    pub use crate::controllers::endpoint_slice::changes_since_sync::{
+        InputVersions as Sources, ServiceChanges as Known, SyncScope as Extent,
+    };
+}
+
+pub(crate) mod endpoint_slice_pods_to_endpoints {
+    pub use crate::controllers::endpoint_slice::pods_to_endpoints::{
+        DesiredEndpoints as Wanted, EndpointGroup as Group, ServiceSelectors as Selectors,
+        desired_endpoints as wanted, endpoint_changed as differ, endpoint_id as id,
+        endpoint_ports as ports, has_pod_selector as selects, pod_to_endpoint as endpoint,
+        should_be_endpoint as belongs,
+    };
+}
+
+pub(crate) mod endpoint_slice_reconciler {
+    pub use crate::controllers::endpoint_slice::reconciler::{
+        SliceChanges as Changes, plan_slice_changes as changes, slice_labels as labels,
+    };
+}
+
+pub(crate) mod endpoint_slice_slice_version_tracker {
+    pub use crate::controllers::endpoint_slice::slice_version_tracker::{
+        SliceCacheState as Shown, SliceVersionTracker as Tracker,
+    };
+}
+
+pub(crate) mod endpoint_slice_topology_hints {
+    pub use crate::controllers::endpoint_slice::topology_hints::{
+        ZoneAmounts as Zones, add_hints as share_out, giving_and_receiving_zones as exchange,
+    };
+}
+
+pub(crate) mod enqueue_causes {
+    pub use crate::controllers::enqueue_causes::EnqueueCauses as Causes;
+}
+
+pub(crate) mod gateway {
+    pub use crate::controllers::gateway::GatewaySyncKey as Everything;
+}
+
+pub(crate) mod hpa_desired_replicas {
+    pub use crate::controllers::hpa::desired_replicas::{
+        ScaleDecision as Draft, ScalingHistory as Memory, TargetState as Target,
+        decide_from_metrics as by_metrics, decide_without_metrics as without_metrics,
+        report_ambiguous_selector as share_pods,
+    };
+}
+
+pub(crate) mod hpa_replica_calculator {
+    pub use crate::controllers::hpa::replica_calculator::{
+        CalculatorContext as Scene, CalculatorError as Failure, PodMetricMap as Metrics,
+        ReplicaProposal as Proposal, average_value_replicas as average,
+        per_pod_value_replicas as whole_per_pod, resource_replicas as resource,
+        total_value_replicas as whole, utilization_replicas as utilized,
+    };
+}
+
+pub(crate) mod hpa_scaling_behavior {
+    pub use crate::controllers::hpa::scaling_behavior::{
+        BehaviorRules as Directions, DirectionRules as Rules, LimitedReplicas as Limited,
+        PolicyAmount as Amount, RatePolicy as Policy, ReplicaRange as Range,
+        SelectPolicy as Select, apply_default_limits as limit_plainly, apply_limits as limit,
+        replica_change_in_period as changed_within,
+    };
+}
+
+pub(crate) mod hpa_stabilization {
+    pub use crate::controllers::hpa::stabilization::StabilizationWindows as Windows;
+}
+
+pub(crate) mod informers {
+    pub use crate::controllers::informers::{
+        InformerEvent as Change, OldAndNew as Sides, PodSelector as Selects,
+    };
+}
+
+pub(crate) mod job_backoff_per_index {
+    pub use crate::controllers::job::backoff_per_index::remaining_backoff as remaining;
+}
+
+pub(crate) mod job_completion_indexes {
+    pub use crate::controllers::job::completion_indexes::{
+        IndexIntervals as Indexes, completion_index as index_of,
+        first_pending_indexes as first_pending, split_duplicate_pods as duplicates,
+    };
+}
+
+pub(crate) mod job_pod_failure_backoff {
+    pub use crate::controllers::job::pod_failure_backoff::{
+        BackoffRecord as Failures, INITIAL_BACKOFF as FIRST, MAX_BACKOFF as LONGEST,
+        pod_finish_time as finished,
+    };
+}
+
+pub(crate) mod job_policy {
+    pub use crate::controllers::job::policy::{
+        FailurePolicyMatch as Judgement, match_failure_policy as judge,
+        match_success_policy as is_success,
+    };
+}
+
+pub(crate) mod longhorn_pod_labels {
+    pub use crate::controllers::longhorn_pod_labels::manager_pod_labels as own_labels;
+}
+
+pub(crate) mod node_lifecycle_condition_taints {
+    pub use crate::controllers::node_lifecycle::condition_taints::{
+        NoExecuteAction as NoExecute, eviction_taint_change as turn, has_taint as has,
+        no_execute_action as no_execute, no_schedule_changes as no_schedule,
+        remove_no_execute_taints as cleared,
+    };
+}
+
+pub(crate) mod node_lifecycle_heartbeat_monitor {
+    pub use crate::controllers::node_lifecycle::heartbeat_monitor::{
+        NodeHealthData as Health, pod_not_ready_condition as not_ready,
+    };
+}
+
+pub(crate) mod node_lifecycle_zone_eviction_rates {
+    pub use crate::controllers::node_lifecycle::zone_eviction_rates::{
+        DisruptionChange as Turn, NodeZone as Zone, ReadyCounts as Count, TokenResult as Token,
+        ZoneTracker as Zones,
+    };
+}
+
+pub(crate) mod pod_control {
+    pub use crate::controllers::pod_control::{
+        AdoptionProgress as Claimed, AdoptionState as Claiming, affected_owners as concerned,
+        is_relevant_pod_change as matters, record_pod_creations as creations,
+        record_pod_deletions as deletions,
+    };
+}
+
+pub(crate) mod pod_counts_by_owner {
+    pub use crate::controllers::pod_counts_by_owner::{
+        PodGroupCounts as Class, PodSelector as Selects, uses_per_pod_labels as tells_apart,
+    };
+}
+
+pub(crate) mod pods_by_pvc {
+    pub use crate::controllers::pods_by_pvc::claim_keys as claims;
+}
+
+pub(crate) mod prometheus_operator {
+    pub use crate::controllers::prometheus_operator::operator_container as operator_in;
+}
+
+pub(crate) mod replicaset_deletion_order {
+    pub use crate::controllers::replicaset::deletion_order::{
+        DeletionOrder as Ranking, RankedPod as Ranked,
+    };
+}
+
+pub(crate) mod replicaset_status {
+    pub use crate::controllers::replicaset::status::{
+        ReplicaCounts as Counts, calculate_status as calculate,
+        time_until_available as available_in,
+    };
+}
+
+pub(crate) mod resource_claim {
+    pub use crate::controllers::resource_claim::ResourceClaimKey as Key;
+}
+
+pub(crate) mod service_lb {
+    pub use crate::controllers::service_lb::CloudConfig as Cloud;
+}
+
+pub(crate) mod statefulset_plan_pod_changes {
+    pub use crate::controllers::statefulset::plan_pod_changes::{
+        MAX_BATCH_SIZE as BATCH_SIZE_MAX, OperationPhases as Phases, PodOperation as Deed,
+        PodOperationKind as Act, StatefulSetSnapshot as Situation, plan_operations as next,
+    };
+}
+
+pub(crate) mod statefulset_pod_identity {
+    pub use crate::controllers::statefulset::pod_identity::TemplateRevision as Version;
+}
+
+pub(crate) mod statefulset_pvc_retention {
+    pub use crate::controllers::statefulset::pvc_retention::owner_patches as patches;
+}
+
+pub(crate) mod statefulset_status {
+    pub use crate::controllers::statefulset::status::{
+        calculate_status as calculate, complete_update as complete,
+    };
+}
+
+pub(crate) mod taint_eviction {
+    pub use crate::controllers::taint_eviction::{
+        EvictionEvent as Notice, EvictionTimer as Timer, TaintEvictionStep as Step,
+        TimerDecision as Decision, TolerationTime as Stay, min_toleration_time as shortest,
+        no_execute_taints as no_execute, toleration_time as stay,
+    };
+}
