@@ -90,11 +90,11 @@ macro_rules! kind {
 
         /// A fieldless copy of `Kind` that provides the indexes.
         #[derive(Clone, Copy)]
-        enum Place { $($typed,)* $($stored,)* Custom }
+        enum Ordinal { $($typed,)* $($stored,)* Custom }
 
         impl Kind {
             /// All built-in kinds.
-            pub const ALL: [Kind; Place::Custom as usize] =
+            pub const ALL: [Kind; Ordinal::Custom as usize] =
                 [$(Kind::$typed,)* $(Kind::$stored,)*];
 
             /// Returns the kind's names, scope and etcd prefix.
@@ -121,12 +121,12 @@ macro_rules! kind {
 
             /// Returns the index in [`Kind::ALL`]. All custom kinds share the index after the last.
             pub const fn index(self) -> usize {
-                let place = match self {
-                    $(Kind::$typed => Place::$typed,)*
-                    $(Kind::$stored => Place::$stored,)*
-                    Kind::Custom(_) => Place::Custom,
+                let ordinal = match self {
+                    $(Kind::$typed => Ordinal::$typed,)*
+                    $(Kind::$stored => Ordinal::$stored,)*
+                    Kind::Custom(_) => Ordinal::Custom,
                 };
-                place as usize
+                ordinal as usize
             }
         }
     };

@@ -37,7 +37,8 @@ pub struct Figures {
 struct FrameRequest {
     spec: FigureSpec,
     narrow: bool,
-    room: u16,
+    #[serde(rename = "room")]
+    available_width: u16,
     at: u64,
     actions: Vec<TimedStep>,
     /// The key of a toggle to apply at `at`. Later actions are dropped.
@@ -55,7 +56,7 @@ impl Figures {
     }
 
     fn render_frame(&mut self, request: FrameRequest, lang: Lang) -> Result<Value, String> {
-        let FrameRequest { mut spec, narrow, room: available_width, mut at, mut actions, press } =
+        let FrameRequest { mut spec, narrow, available_width, mut at, mut actions, press } =
             request;
         let lists = [spec.keys.len(), spec.buttons.len(), spec.switches.len()];
         if lists.iter().any(|items| *items > ITEMS_MAX)

@@ -270,7 +270,7 @@ impl BrowserHost {
         self.outputs.push(PageCommand::Share {
             moment,
             why: error,
-            place: self.course_fragment(),
+            course_link: self.course_fragment(),
             own_text: embeds_text,
         });
     }

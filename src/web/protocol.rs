@@ -166,7 +166,8 @@ pub(crate) enum PageCommand {
     Share {
         moment: Option<String>,
         why: Option<String>,
-        place: Option<String>,
+        #[serde(rename = "place")]
+        course_link: Option<String>,
         own_text: bool,
     },
     Diagnostics {

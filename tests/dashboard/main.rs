@@ -11,6 +11,7 @@ mod diagrams;
 mod english;
 mod frame;
 mod guided_path;
+mod headline;
 mod journeys;
 mod kubectl;
 mod lessons;
@@ -23,7 +24,6 @@ mod sessions;
 mod sitting;
 mod spare;
 mod stage;
-mod telling;
 mod view_pages;
 mod views;
 

@@ -63,10 +63,10 @@ impl Default for Config {
 }
 
 macro_rules! settings {
-    ($($field:ident = $name:literal $(from $least:literal)?;)*) => {
+    ($($field:ident = $name:literal $(from $min:literal)?;)*) => {
         /// The settings that a scenario can change, named after the real flags.
         pub const SETTINGS: &[Setting<Config>] =
-            &[$(setting!(Config, $field, $name, FLAGS_SOURCE $(, $least)?),)*];
+            &[$(setting!(Config, $field, $name, FLAGS_SOURCE $(, $min)?),)*];
     };
 }
 

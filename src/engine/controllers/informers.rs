@@ -79,7 +79,7 @@ macro_rules! caches {
             /// Volumes available for binding.
             volume_index: VolumeIndex,
             /// Object keys by kind and UID.
-            places: SharedMap<(Kind, Uid), ObjectKey>,
+            keys_by_uid: SharedMap<(Kind, Uid), ObjectKey>,
             /// Pod counts by controller.
             pod_counts: PodCounts,
             /// Pod counts by PodDisruptionBudget.
@@ -103,7 +103,7 @@ macro_rules! caches {
                     others: MetadataCache::new(others),
                     labels: LabelIndexes::default(),
                     volume_index: VolumeIndex::default(),
-                    places: SharedMap::default(),
+                    keys_by_uid: SharedMap::default(),
                     pod_counts: PodCounts::default(),
                     budget_counts: OrderedMap::new(),
                     quota_totals: OrderedMap::new(),
@@ -188,7 +188,7 @@ macro_rules! caches {
 
             /// The key of the object with this kind and UID.
             pub fn find(&self, kind: Kind, uid: Uid) -> Option<ObjectKey> {
-                self.places.get(&(kind, uid)).cloned()
+                self.keys_by_uid.get(&(kind, uid)).cloned()
             }
 
             /// Lazily yields all dependents of `uid`, controlled or not.
@@ -423,10 +423,10 @@ impl Caches {
             return;
         }
         if let Some(before) = before {
-            self.places.remove(&before);
+            self.keys_by_uid.remove(&before);
         }
         if let Some(after) = after {
-            self.places.insert(after, change.key());
+            self.keys_by_uid.insert(after, change.key());
         }
     }
 }

@@ -196,12 +196,12 @@ macro_rules! filters {
 
         impl FilterStates {
             /// The plugins that are not skipped.
-            fn asked(&self) -> PluginSet {
-                let mut asked = PluginSet::default();
+            fn active(&self) -> PluginSet {
+                let mut active = PluginSet::default();
                 $(if self.$field.is_some() {
-                    asked.insert(PluginId::$plugin);
+                    active.insert(PluginId::$plugin);
                 })*
-                asked
+                active
             }
         }
 
@@ -282,7 +282,7 @@ filters! {
 impl FilterStates {
     /// Whether the result depends only on the node and on the pod's requests and tolerations.
     pub(super) fn is_cacheable(&self) -> bool {
-        self.asked().is_within(&[
+        self.active().is_within(&[
             PluginId::NodeUnschedulable,
             PluginId::TaintToleration,
             PluginId::NodeResourcesFit,
@@ -291,7 +291,7 @@ impl FilterStates {
 
     /// Whether the result depends only on the pod, the node and that node's pods.
     pub(super) fn is_node_local(&self) -> bool {
-        self.asked().is_within(&[
+        self.active().is_within(&[
             PluginId::NodeUnschedulable,
             PluginId::NodeName,
             PluginId::TaintToleration,

@@ -64,10 +64,10 @@ macro_rules! setting {
     };
     (
         $config:ty, $($field:ident).+, $name:literal, $source:expr,
-        $least:literal $(| $off:literal)? $(,)?
+        $min:literal $(| $off:literal)? $(,)?
     ) => {
         $crate::setting!(@ $config, $($field).+, $name, $source, |text: &str| {
-            $crate::wire::setting_definition::read_from(text, concat!("at least ", $least), &[$($off)?])
+            $crate::wire::setting_definition::read_from(text, concat!("at least ", $min), &[$($off)?])
         })
     };
     (@ $config:ty, $($field:ident).+, $name:literal, $source:expr, $read:expr) => {

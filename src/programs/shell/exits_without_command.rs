@@ -152,9 +152,9 @@ pub(super) fn behavior_with_end(end: ProcessEnd, is_certain: bool) -> CommandBeh
 
 #[cfg(test)]
 mod tests {
-    use crate::aliases::shell::{ProcessEnd, course};
     use crate::api::{ObjectMeta, PodSpec};
     use crate::container_index::ContainerIndex;
+    use crate::shell::{ProcessEnd, predict_behavior};
 
     #[test]
     fn images_exit_without_required_configuration() {
@@ -162,7 +162,12 @@ mod tests {
             let spec: PodSpec =
                 serde_json::from_value(serde_json::json!({"containers": [container]}))
                     .expect("a pod's spec");
-            let behavior = course((&spec, ContainerIndex(0)), &ObjectMeta::default(), &|_| None);
+            let behavior = predict_behavior(
+                crate::Catalog::built_in(),
+                (&spec, ContainerIndex(0)),
+                &ObjectMeta::default(),
+                &|_| None,
+            );
             behavior.and_then(|behavior| match behavior.end {
                 ProcessEnd::Exits(_, code) => Some(code),
                 ProcessEnd::Never | ProcessEnd::Unknown(_) => None,

@@ -193,10 +193,10 @@ impl ProgramInvocation<'_> {
 
 #[cfg(test)]
 mod tests {
-    use crate::aliases::shell::{ProcessEnd, course};
     use crate::api::{ObjectMeta, PodSpec};
     use crate::container_index::ContainerIndex;
     use crate::shell::tests::exit_code;
+    use crate::shell::{ProcessEnd, predict_behavior};
 
     #[test]
     fn programs_exit_without_required_settings() {
@@ -296,7 +296,12 @@ mod tests {
             "image": "mongo:7", "command": ["sh", "-c", "exec mongod --replset rs0"],
         }]});
         let spec: PodSpec = serde_json::from_value(spec).expect("a pod's spec");
-        let behavior = course((&spec, ContainerIndex(0)), &ObjectMeta::default(), &|_| None);
+        let behavior = predict_behavior(
+            crate::Catalog::built_in(),
+            (&spec, ContainerIndex(0)),
+            &ObjectMeta::default(),
+            &|_| None,
+        );
         assert!(matches!(behavior.map(|behavior| behavior.end), Some(ProcessEnd::Exits(_, 2))));
     }
 }

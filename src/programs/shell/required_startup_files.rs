@@ -106,9 +106,9 @@ pub(super) fn missing_file_failure(
 
 #[cfg(test)]
 mod tests {
-    use crate::aliases::shell::{ProcessEnd, course};
     use crate::api::{ObjectMeta, PodSpec};
     use crate::container_index::ContainerIndex;
+    use crate::shell::{ProcessEnd, predict_behavior};
 
     #[test]
     fn programs_exit_when_a_required_file_is_missing() {
@@ -172,7 +172,12 @@ mod tests {
                 "volumes": [{"name": "v", "configMap": {"name": "m"}}],
             });
             let spec: PodSpec = serde_json::from_value(spec).expect("a pod's spec");
-            let behavior = course((&spec, ContainerIndex(0)), &ObjectMeta::default(), &|_| None);
+            let behavior = predict_behavior(
+                crate::Catalog::built_in(),
+                (&spec, ContainerIndex(0)),
+                &ObjectMeta::default(),
+                &|_| None,
+            );
             let code = behavior.and_then(|behavior| match behavior.end {
                 ProcessEnd::Exits(_, code) => Some(code),
                 ProcessEnd::Never | ProcessEnd::Unknown(_) => None,

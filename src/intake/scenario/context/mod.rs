@@ -82,7 +82,7 @@ impl<'r> StepContext<'r> {
 
     /// Executes a step and returns its deferred actions.
     pub fn act(mut self, action: &Action) -> Vec<(Span, DeferredAction)> {
-        action.carry_out(&mut self);
+        action.execute(&mut self);
         self.deferred
     }
 
@@ -90,7 +90,7 @@ impl<'r> StepContext<'r> {
     pub fn go_on(mut self, deferred: DeferredAction) -> Vec<(Span, DeferredAction)> {
         match deferred {
             DeferredAction::End(description, ending) => ending.execute(description, &mut self),
-            DeferredAction::Act(action) => action.carry_out(&mut self),
+            DeferredAction::Act(action) => action.execute(&mut self),
         }
         self.deferred
     }

@@ -56,21 +56,21 @@ macro_rules! expectations {
 
             /// The description, mutable so that it can be translated.
             pub fn note_mut(&mut self) -> &mut String {
-                match self { $(Expectation::$name(demand) => &mut demand.note,)+ }
+                match self { $(Expectation::$name(inner) => &mut inner.note,)+ }
             }
         }
 
         impl ExpectationSpec for Expectation {
             fn check(&self, check: &mut ScenarioChecker<'_>) {
-                match self { $(Expectation::$name(demand) => demand.check(check),)+ }
+                match self { $(Expectation::$name(inner) => inner.check(check),)+ }
             }
 
             fn note(&self) -> &str {
-                match self { $(Expectation::$name(demand) => demand.note(),)+ }
+                match self { $(Expectation::$name(inner) => inner.note(),)+ }
             }
 
             fn begins(&self) -> Duration {
-                match self { $(Expectation::$name(demand) => demand.begins(),)+ }
+                match self { $(Expectation::$name(inner) => inner.begins(),)+ }
             }
         }
     };

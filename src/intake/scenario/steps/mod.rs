@@ -77,7 +77,7 @@ macro_rules! actions {
             const NAMES: &[LocalizedText] = &[$(<$fault_type>::NAME,)+ $(<$step_type>::NAME),+];
 
             /// The event descriptions, in the same order.
-            const TOLD: &[&[FaultDescription]] = &[$(<$fault_type>::TOLD,)+ $(<$step_type>::TOLD),+];
+            const EVENTS: &[&[FaultDescription]] = &[$(<$fault_type>::TOLD,)+ $(<$step_type>::TOLD),+];
 
             /// The random generator of every fault.
             pub const FAULTS: &[FaultGenerator] =
@@ -141,7 +141,7 @@ macro_rules! actions {
             }
 
             /// Executes the action on a running cluster.
-            pub(crate) fn carry_out(&self, cx: &mut StepContext<'_>) {
+            pub(crate) fn execute(&self, cx: &mut StepContext<'_>) {
                 match self {
                     $(Action::$fault(act) => act.carry_out(cx),)+
                     $(Action::$step(act) => act.carry_out(cx),)+
@@ -252,7 +252,7 @@ pub fn action_label(word: &str, lang: Lang) -> &str {
 
 /// Looks up the description of a fault or recovery by its name in traces.
 pub fn fault_description(name: &str) -> Option<&'static FaultDescription> {
-    Action::TOLD.iter().copied().flatten().find(|description| description.name == name)
+    Action::EVENTS.iter().copied().flatten().find(|description| description.name == name)
 }
 
 /// The former list of the [`Action::WORDS`] that neither are faults nor end one.
@@ -273,7 +273,7 @@ mod tests {
         for (word, name) in Action::WORDS.iter().zip(Action::NAMES) {
             assert_pair(word, *name);
         }
-        for description in Action::TOLD.iter().copied().flatten() {
+        for description in Action::EVENTS.iter().copied().flatten() {
             assert_pair(description.name, description.text);
             assert_eq!(
                 crate::texts::placeholders(description.text.en),

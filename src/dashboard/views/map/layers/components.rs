@@ -12,13 +12,13 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 
 use super::super::missing_pods::workloads;
-use super::{MACHINES_MAX, pod_birth};
+use super::{MACHINES_MAX, pod_startup};
 
 /// The maximum number of workloads listed on the controller manager's card.
 const WORKLOADS_MAX: usize = 3;
 
 pub(super) fn build_components(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Components {
-    let mut startup = pod_birth::tracked_startup(cx, cluster);
+    let mut startup = pod_startup::tracked_startup(cx, cluster);
     let mut controllers = component_card(
         cx,
         (ElectionGroup::Controllers, ActorRole::Controllers),

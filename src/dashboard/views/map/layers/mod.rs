@@ -3,14 +3,14 @@
 //! | File | Contents |
 //! |---|---|
 //! | `scenario_subject` | infers a scenario's topic |
-//! | `components` `pod_birth` | Kubernetes components and pod startup steps |
+//! | `components` `pod_startup` | Kubernetes components and pod startup steps |
 //! | `services` | Services, their clients and their endpoints |
 //! | `configuration` | ConfigMaps and Secrets, and the pods that use them |
 //! | `volumes` `written_data` | claims, disks and data loss tracking |
 
 mod components;
 mod configuration;
-mod pod_birth;
+mod pod_startup;
 mod scenario_subject;
 mod services;
 mod volumes;
