@@ -16,7 +16,7 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use prova::lab::{RunOptions, Run};
+//! use prova::lab::{Run, RunOptions};
 //! use prova::scenario::source::InMemorySources;
 //! use prova::scenario::{Overrides, load};
 //!

@@ -1,4 +1,4 @@
-//! The names of release 0.1.0 for what has been renamed since, by parent module.
+//! Aliases for items renamed since release 0.1.0, by parent module.
 //!
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 

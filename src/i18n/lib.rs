@@ -172,7 +172,7 @@ pub trait Key: Copy + 'static {
 ///
 /// ```ignore
 /// texts! {
-///     /// What the narrator says.
+///     /// Narration messages.
 ///     pub enum Narration {
 ///         NodeCrashed { tr: "{node} adlı düğüm çöktü", en: "node {node} crashed" },
 ///     }

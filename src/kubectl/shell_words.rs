@@ -8,7 +8,7 @@
 /// ```
 ///
 /// # Errors
-/// An open quote, or an operator that needs a shell.
+/// An unclosed quote, or an operator that needs a shell.
 pub fn split(line: &str) -> Result<Vec<String>, String> {
     let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
     let mut chars = line.chars().peekable();

@@ -1,4 +1,4 @@
-//! The paths and signatures of release 0.1.0. They answer from the built-in catalogue.
+//! The paths and signatures of release 0.1.0. They use the built-in catalogue.
 
 /// `prova::runtime::shell`.
 pub mod shell {
@@ -73,7 +73,7 @@ pub mod image_facts {
     use crate::reference::repository;
     use crate::rules::resource_estimates::memory_for_version;
 
-    /// The collectors of OpenTelemetry.
+    /// The OpenTelemetry collectors.
     /// Source: open-telemetry/opentelemetry-collector-releases:distributions.
     pub const OPEN_TELEMETRY: &str = "\
         otel/opentelemetry-collector otel/opentelemetry-collector-contrib otel/opentelemetry-collector-k8s \

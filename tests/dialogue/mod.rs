@@ -2,11 +2,11 @@
 //!
 //! ```text
 //! # A comment.
-//! command and its words
+//! command and its arguments
 //! ----
 //! the expected lines, up to the next empty line
 //! ```
-//! `PROVA_REWRITE=1` writes the answers into the files; whoever does that reads the difference.
+//! `PROVA_REWRITE=1` writes the actual output into the files; review the diff afterwards.
 
 #![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE asks for new answers")]
 

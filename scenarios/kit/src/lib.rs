@@ -1,86 +1,86 @@
-//! Plain data in, plain data out: what a program needs to take part in a rehearsal of Prova.
+//! A library for writing a controller or scheduler plugin that runs against a Prova simulation.
 //!
-//! Prova stops the clock of its cluster, writes down what there is, and waits for the answer. The
-//! program thinks as long as it likes; for the cluster no time passes. What it answers becomes a step
-//! of a scenario, so that the run can be played again without the program.
+//! Prova pauses the simulation, sends the current state and waits for the response, so the program
+//! takes no simulated time. Each response is recorded as a scenario step, so the run can be
+//! replayed without the program.
 //!
-//! There are two parts to play: a controller ([`Reconcile`], [`run_controller`]) and a plugin of the
-//! scheduler ([`Score`], [`place`]). Whatever the program prints besides is shown on the screen.
+//! Implement either a controller ([`Reconcile`], [`control`]) or a scheduler plugin
+//! ([`Score`], [`place`]). Anything else that the program prints is shown on the screen.
 //!
-//! Nothing is imported: the first build takes a second, and needs no network.
+//! There are no dependencies: the first build takes a second and needs no network.
 
 use std::io::{BufRead, Write};
 
-/// How far a pod is.
+/// The lifecycle state of a pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
-    /// It exists, but does not serve yet, or does not any more.
+    /// The pod exists but is not ready.
     Starting,
-    /// It serves.
+    /// The pod is ready.
     Ready,
-    /// It was deleted and is closing.
+    /// The pod is terminating.
     Leaving,
 }
 
-/// A pod that a controller looks after.
+/// A pod that a controller manages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pod {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// How far it is.
+    /// The lifecycle state.
     pub state: State,
 }
 
-/// What a controller wants done.
+/// An action that a controller requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Act {
-    /// A new pod of this name.
+    /// Creates a pod with this name.
     Create(String),
-    /// No pod of this name any more.
+    /// Deletes the pod with this name.
     Delete(String),
 }
 
 /// A controller.
 pub trait Reconcile {
-    /// What is to be done, once a second.
+    /// Returns the actions to take. Called once a second.
     fn reconcile(&mut self, wanted: usize, pods: &[Pod]) -> Vec<Act>;
 }
 
-/// A pod that looks for a node.
+/// A pod waiting to be scheduled.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewPod {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// What it asks for \[thousandths of a core\].
+    /// The CPU request \[millicores\].
     pub cpu: u64,
-    /// What it asks for \[MiB\].
+    /// The memory request \[MiB\].
     pub memory: u64,
 }
 
-/// A node on which the pod has room.
+/// A node on which the pod fits.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Node {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// What its pods may ask for \[thousandths of a core\].
+    /// Allocatable CPU \[millicores\].
     pub cpu: u64,
-    /// How much of that is booked.
+    /// The amount that the node's pods have requested.
     pub cpu_booked: u64,
-    /// What its pods may ask for \[MiB\].
+    /// Allocatable memory \[MiB\].
     pub memory: u64,
-    /// How much of that is booked.
+    /// The amount that the node's pods have requested.
     pub memory_booked: u64,
 }
 
-/// A plugin of the scheduler.
+/// A scheduler plugin.
 pub trait Score {
-    /// How well the pod would stand on the node: 0 (badly) to 100 (well).
+    /// Scores the node for the pod, from 0 (worst) to 100 (best).
     fn score(&mut self, pod: &NewPod, node: &Node) -> u64;
 }
 
-/// Plays a controller until the rehearsal ends.
+/// Runs a controller until the simulation ends.
 pub fn control(mut controller: impl Reconcile) {
-    talk(|lines| {
+    serve(|lines| {
         let (mut wanted, mut pods) = (0, Vec::new());
         for line in lines {
             match line.split(' ').collect::<Vec<_>>()[..] {
@@ -97,22 +97,22 @@ pub fn control(mut controller: impl Reconcile) {
             }
         }
         let acts = controller.reconcile(wanted, &pods).into_iter();
-        let told = acts.map(|act| match act {
+        let response = acts.map(|act| match act {
             Act::Create(name) => format!("create {name}"),
             Act::Delete(name) => format!("delete {name}"),
         });
-        told.collect()
+        response.collect()
     });
 }
 
-/// Plays a plugin of the scheduler until the rehearsal ends.
+/// Runs a scheduler plugin until the simulation ends.
 pub fn place(mut plugin: impl Score) {
-    talk(|lines| {
-        let (mut pod, mut told) = (None, Vec::new());
+    serve(|lines| {
+        let (mut pod, mut response) = (None, Vec::new());
         for line in lines {
             let words: Vec<&str> = line.split(' ').collect();
             let number =
-                |place: usize| words.get(place).and_then(|it| it.parse().ok()).unwrap_or(0);
+                |index: usize| words.get(index).and_then(|word| word.parse().ok()).unwrap_or(0);
             let name = || words.get(1).map(|name| (*name).to_owned()).unwrap_or_default();
             match (words[0], &pod) {
                 ("pod", _) => {
@@ -126,18 +126,18 @@ pub fn place(mut plugin: impl Score) {
                         memory: number(4),
                         memory_booked: number(5),
                     };
-                    told.push(format!("score {} {}", node.name, plugin.score(pod, &node)));
+                    response.push(format!("score {} {}", node.name, plugin.score(pod, &node)));
                 }
                 _ => {}
             }
         }
-        told
+        response
     });
 }
 
-/// Answers one question after the other. A question is some lines and an empty one; so is an answer,
-/// whose lines begin with a colon. An answer begins a line of its own, whatever was printed before.
-fn talk(mut answer: impl FnMut(&[String]) -> Vec<String>) {
+/// Serves requests in order. Requests and responses end with an empty line. Response lines start
+/// with a colon, and a response starts on a new line, regardless of earlier output.
+fn serve(mut answer: impl FnMut(&[String]) -> Vec<String>) {
     let mut question = Vec::new();
     for line in std::io::stdin().lock().lines().map_while(Result::ok) {
         if !line.is_empty() {
@@ -145,10 +145,10 @@ fn talk(mut answer: impl FnMut(&[String]) -> Vec<String>) {
             continue;
         }
         let lines = answer(&question).into_iter().chain([String::new()]);
-        let said = lines.map(|line| format!(":{line}\n")).collect::<String>();
-        let said = format!("\n{said}");
+        let output = lines.map(|line| format!(":{line}\n")).collect::<String>();
+        let output = format!("\n{output}");
         let mut out = std::io::stdout().lock();
-        if out.write_all(said.as_bytes()).and_then(|()| out.flush()).is_err() {
+        if out.write_all(output.as_bytes()).and_then(|()| out.flush()).is_err() {
             return;
         }
         question.clear();

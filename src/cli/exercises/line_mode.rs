@@ -133,7 +133,7 @@ impl<'p> LineModeSession<'p> {
     /// Reads commands and watches the file until the learner quits or the input ends. Returns the exit code
     /// of the last verdict.
     ///
-    /// Errors: as [`begin`](LineModeSession::start).
+    /// Errors: as [`start`](LineModeSession::start).
     pub(crate) fn run(
         mut self,
         lines: &Receiver<String>,

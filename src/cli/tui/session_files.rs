@@ -29,7 +29,7 @@ pub(crate) struct SessionAutosave {
 
 impl SessionAutosave {
     /// Writes the session if it has changed, so that neither a closed window nor a crash loses it.
-    /// A failure is reported by [`save_on_exit`](SessionAutosave::close), which tries again.
+    /// A failure is reported by [`close`](SessionAutosave::close), which tries again.
     pub(crate) fn save_if_changed(&mut self, app: &App) {
         let Some(version) = app.done().filter(|version| Some(*version) != self.saved_version)
         else {

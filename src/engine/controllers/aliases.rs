@@ -74,7 +74,7 @@ pub(crate) mod statefulset {
     pub use crate::controllers::statefulset::pvc_retention as retention;
     pub use crate::controllers::statefulset::truncate_history as superfluous;
 
-    /// The value of what was a unit struct.
+    /// Replaces the constructor of the former unit struct.
     #[expect(non_upper_case_globals, reason = "it has the name of the struct")]
     pub const StatefulSetController: crate::controllers::statefulset::StatefulSetController =
         crate::controllers::statefulset::StatefulSetController::NEW;

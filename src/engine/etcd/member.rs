@@ -3,10 +3,10 @@
 //! ```text
 //!   clients ──▶ requests ──▶ raft::Node ──▶ ready: disk (fsync), peers ──▶ apply: store ──▶ watches
 //!                  │  reads ──▶ ReadIndex ─────────────┘                       │
-//!                  ◀───────────────────────── answers ─────────────────────────┘
+//!                  ◀──────────────────────── responses ────────────────────────┘
 //! ```
-//! Only the [`Disk`] and the store's file survive a crash; everything else is forgotten, waiting
-//! clients included.
+//! Only the [`Disk`] and the store's file survive a crash; everything else is lost, including
+//! pending client requests.
 //!
 //! Simplified: applying entries takes no time. The initial members' Raft IDs are 1, 2, 3 and so on, not
 //! hashes.

@@ -60,7 +60,7 @@ impl FromStr for Etcdctl {
     /// Parses the `etcdctl` arguments.
     ///
     /// # Errors
-    /// What is wrong or missing, in a few words.
+    /// A short description of the invalid or missing argument.
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let text = text.trim().trim_start_matches("etcdctl ").trim();
         let is_txn = |line: &str| line.split_whitespace().any(|word| word == "txn");
