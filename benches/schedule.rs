@@ -100,7 +100,7 @@ fn main() {
     {
         let (nodes, pods) = if tiny { (nodes / 50, pods / 500) } else { (nodes, pods) };
         let (secs, digest) = bench_scheduling(nodes, pods, owned);
-        #[expect(clippy::cast_precision_loss, reason = "a figure for people")]
+        #[expect(clippy::cast_precision_loss, reason = "only for display")]
         let micros = secs * 1e6 / pods as f64;
         println!("{nodes:<7} {pods:<8} {owned:<17} {micros:<12.1} {digest:016x}");
     }

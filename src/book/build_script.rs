@@ -4,7 +4,7 @@
 
 use std::env::var_os;
 
-#[expect(clippy::print_stdout, reason = "Cargo reads the instructions from there")]
+#[expect(clippy::print_stdout, reason = "Cargo reads build instructions from stdout")]
 fn main() {
     println!("cargo::rustc-check-cfg=cfg(embeds_web_engine)");
     println!("cargo::rerun-if-changed=build_script.rs");

@@ -4,7 +4,7 @@
 
 #![expect(
     clippy::disallowed_types,
-    reason = "a load reads through a shared reference; what it read is kept on the side"
+    reason = "loading takes a shared reference but must record the files it reads"
 )]
 
 use std::cell::RefCell;

@@ -135,7 +135,7 @@ mod tests {
     fn grade_file(id: &str, file: &str) -> ExerciseAttempt {
         let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         let work = load_embedded(&exercise, file).value.expect("its file is read");
-        attempt(&exercise, work, Lang::Tr).expect("it is judged")
+        attempt(&exercise, work, Lang::Tr).expect("a verdict")
     }
 
     #[test]
@@ -144,7 +144,7 @@ mod tests {
         let line = graded.verdict.lines.iter().find(|line| line.name == "tahliye");
         let line = line.expect("the check of the case");
         assert!(!line.held);
-        let (at, fact) = (line.at.expect("a moment"), line.fact.expect("a cause"));
+        let (at, fact) = (line.at.expect("a time"), line.fact.expect("a cause"));
         let graded_run = graded.runs.iter().find(|run| run.case == line.case).expect("its run");
         assert_eq!(graded_run.case.as_deref(), Some("dalgalanma"));
         let mut timeline =
@@ -157,7 +157,7 @@ mod tests {
                     .iter()
                     .any(|text| format!("{text:?}").contains("TaintManagerEviction"))
             });
-        assert!(evicted, "the violation is seen at its moment");
+        assert!(evicted, "the violation is detected at once");
         assert_eq!(
             failure_cause::describe_cause(fact, observation, Lang::Tr),
             line.cause,

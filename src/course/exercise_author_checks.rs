@@ -350,9 +350,7 @@ mod tests {
     use super::*;
 
     fn load_exercise(id: &str) -> Exercise {
-        exercise_schema::exercise(id)
-            .and_then(|loaded| loaded.value)
-            .expect("an exercise of the shelf")
+        exercise_schema::exercise(id).and_then(|loaded| loaded.value).expect("a built-in exercise")
     }
 
     #[test]
@@ -379,7 +377,7 @@ mod tests {
         alarm.cases.clone_from(&other.cases);
         assert!(
             !check_names(&alarm, Lang::Tr).is_empty(),
-            "one etcd member only, the case strikes three"
+            "one etcd member only, the case targets three"
         );
     }
 }

@@ -55,7 +55,7 @@ pub fn load(name: &str, sources: &dyn Sources) -> Loaded<LearnerAnswers> {
     reading.finish(answers)
 }
 
-#[expect(clippy::cast_precision_loss, reason = "answers of people are small numbers")]
+#[expect(clippy::cast_precision_loss, reason = "learners' answers are small numbers")]
 fn parse_answer(node: &SyntaxNode) -> LearnerAnswer {
     match &node.value {
         Value::Int(number) => LearnerAnswer::Number(*number as f64),

@@ -359,7 +359,7 @@ mod tests {
         (done.seeds, done.solved_by) = (20, "abc".to_owned());
         done.rest.push(("mood".to_owned(), "good".to_owned()));
         assert!(progress.take_better("a", done.clone()));
-        assert!(!progress.take_better("a", done), "twice is once");
+        assert!(!progress.take_better("a", done), "idempotent");
         let record = progress.of("a").clone();
         assert_eq!((record.state, record.attempts, record.hint), (ExerciseState::Done, 2, 4));
         assert_eq!((record.seeds, record.solved_by.as_str(), record.rest.len()), (20, "abc", 1));

@@ -114,7 +114,7 @@ fn parse_markdown(text: &str, code_mark: &'static str) -> Vec<TextBlock> {
 impl BlockBuilder {
     #[expect(
         clippy::wildcard_enum_match_arm,
-        reason = "the library's forms that a lesson does not use are read as their text"
+        reason = "Markdown elements that lessons do not use are treated as plain text"
     )]
     fn handle_event(&mut self, event: Event<'_>) {
         match event {

@@ -204,7 +204,7 @@ mod tests {
     use crate::course::exercise_schema::{Tolerance, exercise};
 
     fn load_exercise(id: &str) -> Exercise {
-        exercise(id).and_then(|loaded| loaded.value).expect("an exercise of the shelf")
+        exercise(id).and_then(|loaded| loaded.value).expect("a built-in exercise")
     }
 
     #[test]

@@ -282,7 +282,7 @@ mod tests {
             (Some(Command::Why), None, None)
         );
         assert_eq!(keys.command_of(KeyPress::ctrl('s')), Some(Command::Save));
-        assert_eq!(command_for('g'), Some(Command::Goto), "what is not named stays");
+        assert_eq!(command_for('g'), Some(Command::Goto), "the rest is unchanged");
     }
 
     #[test]

@@ -213,7 +213,7 @@ mod tests {
     fn all_theme_colours_meet_their_contrast_ratio() {
         assert!((contrast(16, 231) - 21.0).abs() < 0.1);
         for theme in THEMES.iter().filter(|theme| theme.has_colours()) {
-            let background = theme.background.expect("a ground");
+            let background = theme.background.expect("a background");
             for role in ROLES {
                 let ratio = contrast(theme.colour(*role), background);
                 let required = f64::from(theme.promises) / 10.0;

@@ -248,7 +248,7 @@ impl<M: Message, N: From<KernelNote>> Core<M, N> {
 
     /// Returns the status of `slot`, growing the table if needed.
     pub(super) fn status_mut(&mut self, slot: Slot) -> &mut ActorStatus {
-        assert!(slot != Slot::OUTSIDE, "the outside does not live on the stage");
+        assert!(slot != Slot::OUTSIDE, "Slot::OUTSIDE is not a simulated actor");
         while self.actors.len() <= slot.index() {
             self.actors.push(ActorStatus::INITIAL);
         }

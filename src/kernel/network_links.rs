@@ -177,7 +177,7 @@ impl Links {
         let (SiteAttachment::Root(a), SiteAttachment::Root(b)) =
             (self.attachment(a), self.attachment(b))
         else {
-            panic!("only sites that hang on nothing are joined");
+            panic!("only sites without a parent can be joined");
         };
         self.graph.update_edge(a, b, link);
         self.invalidate_routes();

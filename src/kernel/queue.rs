@@ -135,7 +135,7 @@ impl<T> Queue<T> {
             self.items[index as usize] = Some(item);
             return index;
         }
-        let index = u32::try_from(self.items.len()).expect("fewer than 2^32 events wait at once");
+        let index = u32::try_from(self.items.len()).expect("fewer than 2^32 pending events");
         self.items.push(Some(item));
         index
     }

@@ -159,7 +159,7 @@ impl Span {
     /// `self * numerator / denominator` without intermediate overflow.
     #[must_use]
     pub fn scaled(self, numerator: u64, denominator: u64) -> Span {
-        assert!(denominator > 0, "a span is scaled by a fraction with a denominator");
+        assert!(denominator > 0, "the denominator must not be zero");
         let product = u128::from(self.0) * u128::from(numerator) / u128::from(denominator);
         Span(u64::try_from(product).unwrap_or(u64::MAX))
     }

@@ -357,7 +357,7 @@ impl CommittedState {
 
     /// The direct controllers of a workload's pods: a Deployment's ReplicaSets, a CronJob's Jobs, or the
     /// workload itself.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "all others have their pods themselves")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds own their pods directly")]
     fn pod_controller_uids(&self, owner: &Object) -> Vec<Uid> {
         let uid = owner.meta().uid;
         let child_kind = match owner {

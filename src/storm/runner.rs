@@ -141,7 +141,7 @@ pub(super) fn run_generated(
         });
         run_with_retry(plan)
     });
-    let trial = outcome.unwrap_or_else(|error| panic!("a storm drew an invalid plan: {error}"));
+    let trial = outcome.unwrap_or_else(|error| panic!("invalid generated storm plan: {error}"));
     let reached = situations.iter().filter(|situation| (situation.is_reached)(&trial.run));
     let result = StormSeedResult {
         situations: reached.map(|situation| situation.name.to_owned()).collect(),

@@ -8,7 +8,7 @@
 //! ```
 //! `PROVA_REWRITE=1` writes the actual output into the files; review the diff afterwards.
 
-#![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE asks for new answers")]
+#![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE updates golden files")]
 
 use std::path::Path;
 

@@ -3,7 +3,7 @@
 //!
 //! `PROVA_REWRITE=1 cargo test --test scenarios` regenerates it. Review the diff afterwards.
 
-#![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE asks for a new table")]
+#![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE updates the table")]
 
 use std::collections::BTreeMap;
 use std::path::Path;

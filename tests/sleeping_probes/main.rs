@@ -4,7 +4,7 @@
 //! `PROVA_RUNS=1000` sets the number of random runs and enables every built-in scenario. `PROVA_SEED` sets
 //! the first seed.
 
-#![expect(clippy::disallowed_methods, reason = "the environment says how much is played")]
+#![expect(clippy::disallowed_methods, reason = "the environment sets the test size")]
 
 #[path = "../common/mod.rs"]
 mod common;

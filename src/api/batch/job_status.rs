@@ -46,7 +46,7 @@ pub struct JobStatus {
     pub ready: Option<i32>,
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands a reference")]
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_zero(value: &i32) -> bool {
     *value == 0
 }

@@ -231,7 +231,7 @@ fn quantity_error_message(text: &str, error: &QuantityError) -> String {
     "unable to parse quantity's suffix".to_owned()
 }
 
-#[expect(clippy::cast_precision_loss, reason = "the function says so itself")]
+#[expect(clippy::cast_precision_loss, reason = "the conversion may round")]
 fn approximate_float(quantity: Quantity) -> f64 {
     quantity.nano as f64 / 1e9
 }

@@ -39,7 +39,7 @@ fn compare_double(a: f64, b: i128) -> Option<Ordering> {
 }
 
 /// Converts a number of any type that has no fractional part.
-#[expect(clippy::cast_possible_truncation, reason = "only what fits is cut")]
+#[expect(clippy::cast_possible_truncation, reason = "the range is checked")]
 pub(super) fn to_exact_i64(value: &Value) -> Option<i64> {
     if let Value::Double(number) = value {
         let fits = number.fract() == 0.0 && number.abs() < 9.0e15;
@@ -49,7 +49,7 @@ pub(super) fn to_exact_i64(value: &Value) -> Option<i64> {
 }
 
 /// Truncates a number to an integer, like `int(x)`.
-#[expect(clippy::cast_possible_truncation, reason = "only what fits is cut")]
+#[expect(clippy::cast_possible_truncation, reason = "the range is checked")]
 pub(super) fn truncate(value: &Value) -> Option<i128> {
     if let Value::Double(number) = value {
         return (number.abs() < 1.0e30).then_some(number.trunc() as i128);
@@ -57,7 +57,7 @@ pub(super) fn truncate(value: &Value) -> Option<i128> {
     as_integer(value)
 }
 
-#[expect(clippy::cast_precision_loss, reason = "`double(x)` gives the nearest one")]
+#[expect(clippy::cast_precision_loss, reason = "`double(x)` rounds to nearest")]
 pub(super) fn to_double(value: &Value) -> Option<f64> {
     if let Value::Double(number) = value {
         Some(*number)

@@ -184,7 +184,7 @@ impl LimitRangeItem {
         errors: &mut Vec<FieldError>,
     ) {
         let (Some(min), Some(max)) = (self.min.get(name), self.max.get(name)) else { return };
-        #[expect(clippy::cast_precision_loss, reason = "upstream divides floating numbers, too")]
+        #[expect(clippy::cast_precision_loss, reason = "upstream also uses float division")]
         let as_float = |amount: Quantity| amount.milli_value() as f64;
         let max_ratio = as_float(*max) / as_float(*min);
         if as_float(ratio) / 1_000.0 > max_ratio {

@@ -201,7 +201,7 @@ pub const API_SERVER_PORT: i32 = 6443;
 /// The label on a slice that names its Service.
 pub const SERVICE_NAME_LABEL: Str = arcstr::literal!("kubernetes.io/service-name");
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands a reference")]
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_zero(port: &i32) -> bool {
     *port == 0
 }

@@ -281,7 +281,7 @@ fn is_empty_list<T>(list: &Arc<[T]>) -> bool {
     list.is_empty()
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands a reference")]
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_zero_port(port: &i32) -> bool {
     *port == 0
 }

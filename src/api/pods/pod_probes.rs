@@ -40,7 +40,7 @@ pub struct Probe {
     pub termination_grace_period_seconds: Option<i64>,
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands a reference")]
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_zero(value: &i32) -> bool {
     *value == 0
 }

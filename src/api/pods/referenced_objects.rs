@@ -115,7 +115,7 @@ mod tests {
             }
             let json = json!({"metadata": {"name": "p", "namespace": "default"}, "spec": spec});
             let Object::Pod(pod) = Object::from_json(Kind::Pod, json).expect("a pod") else {
-                panic!("a pod is a pod")
+                panic!("the kind is Pod")
             };
             pod.api_reference()
         };

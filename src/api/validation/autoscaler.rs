@@ -345,6 +345,6 @@ mod tests {
         let stored = scaler(core);
         let mut errors = Vec::new();
         check_update(&stored, &stored, &mut errors);
-        assert_eq!(errors, [], "what was taken once can still be changed");
+        assert_eq!(errors, [], "an accepted object can still be updated");
     }
 }

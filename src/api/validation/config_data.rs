@@ -159,7 +159,12 @@ mod tests {
         let read = |value: &str| -> ConfigMap {
             let json = json!({"metadata": {"name": "c"}, "data": {"a": value}, "immutable": true});
             let object = crate::api::Object::from_json(crate::api::Kind::ConfigMap, json);
-            object.expect("a ConfigMap").as_kind::<ConfigMap>().expect("it is one").as_ref().clone()
+            object
+                .expect("a ConfigMap")
+                .as_kind::<ConfigMap>()
+                .expect("a ConfigMap")
+                .as_ref()
+                .clone()
         };
         let mut errors = Vec::new();
         check_config_map_update(&read("2"), &read("1"), &mut errors);

@@ -121,7 +121,7 @@ mod tests {
                         "terminationMessagePolicy": "File", "imagePullPolicy": "Always"}]}}}});
             for (pointer, value) in changes.as_object().expect("changes") {
                 let (parent, field) = pointer.rsplit_once('/').expect("a pointer");
-                json.pointer_mut(parent).expect("a place")[field] = value.clone();
+                json.pointer_mut(parent).expect("a parent")[field] = value.clone();
             }
             let mut object = Object::from_json(Kind::DaemonSet, json).expect("an object");
             object.complete();

@@ -94,7 +94,7 @@ fn run_side(
     let mut run: Run = start_run(&prepared, screen)?;
     advance_run(&mut run, None, &mut [], &ProgressIndicator::start(CliMessage::Running, screen));
     let report = run.report();
-    let observation = run.seen().expect("a run that is begun here is observed");
+    let observation = run.seen().expect("runs started here are observed");
     let cost = OperatingCost::of(observation, run.now());
     let reason = words::main_reason(&run, &report, screen.lang);
     Ok(ComparedRun { prepared, cost, verdict: report.verdict, reason })

@@ -1,9 +1,6 @@
 //! `prova run`: runs a scenario or manifests and prints the verdict.
 
-#![expect(
-    clippy::disallowed_types,
-    reason = "how long a run took in real time is of interest to people"
-)]
+#![expect(clippy::disallowed_types, reason = "the wall-clock duration of a run is reported")]
 
 use std::io::{ErrorKind, Write as _};
 use std::time::Instant;

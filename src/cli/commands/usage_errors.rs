@@ -43,7 +43,7 @@ fn find_subcommand(args: &[String]) -> Option<&String> {
 
 #[expect(
     clippy::wildcard_enum_match_arm,
-    reason = "clap may add kinds at any time; those without words of their own get the general one"
+    reason = "clap may add error kinds; those without a specific message get the generic one"
 )]
 fn error_message(error: &clap::Error, lang: Lang) -> String {
     let context = |kind: ContextKind| context_text(error, kind).unwrap_or_default();

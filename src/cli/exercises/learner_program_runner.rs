@@ -1,6 +1,6 @@
 //! Sets up and compiles a learner's program, and queries it during a run.
 
-#![expect(clippy::disallowed_methods, reason = "whoever waits for a program needs a thread")]
+#![expect(clippy::disallowed_methods, reason = "waiting for a subprocess needs a thread")]
 
 use std::io::{BufRead as _, BufReader, ErrorKind, Write as _};
 use std::path::Path;

@@ -290,10 +290,7 @@ fn print_help(screen: &mut CliScreen) {
 }
 
 /// Reads lines from stdin on a background thread.
-#[expect(
-    clippy::disallowed_methods,
-    reason = "a face may wait for a person on a thread of its own"
-)]
+#[expect(clippy::disallowed_methods, reason = "a front end may wait for input on its own thread")]
 pub(crate) fn spawn_stdin_reader() -> Receiver<String> {
     let (sender, receiver) = channel();
     std::thread::spawn(move || {
@@ -362,7 +359,7 @@ mod tests {
         for id in &ids[1..] {
             progress.of(id).state = ExerciseState::Done;
         }
-        assert_eq!(next_open(ids[0], &progress), None, "the one that is open is no other");
+        assert_eq!(next_open(ids[0], &progress), None, "the current exercise is skipped");
         assert_eq!(next_open(ids[3], &progress), Some(ids[0]));
     }
 }

@@ -7,7 +7,7 @@
 #![expect(
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "a face may work for a person on threads of its own and ask when a file was saved; a run itself knows neither"
+    reason = "a front end may use threads and file modification times; a run uses neither"
 )]
 
 use std::sync::Arc;

@@ -6,7 +6,7 @@
 //! Invariant: all text passes through [`escape_unprintable`]; the only escape sequences that reach a
 //! terminal are our own colours.
 
-#![expect(clippy::disallowed_types, reason = "users' text must not guess the marker of a colour")]
+#![expect(clippy::disallowed_types, reason = "user text must not be able to forge colour markers")]
 
 use std::collections::hash_map::RandomState;
 use std::hash::BuildHasher as _;

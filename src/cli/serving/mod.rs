@@ -12,7 +12,7 @@
 //! | `kubectl_driver` `shutdown_signals` | running the built-in kubectl; signals that stop the server |
 //! | `save_as_scenario` `boot_served_cluster` | saving a session and its branches; a timeline without an end |
 
-#![expect(clippy::disallowed_types, reason = "clients live by the wall clock")]
+#![expect(clippy::disallowed_types, reason = "clients use the wall clock")]
 
 pub(super) mod boot_served_cluster;
 pub(super) mod clock_endpoints;

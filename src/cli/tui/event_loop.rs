@@ -4,7 +4,7 @@
 //! returns effects. A frame is drawn only after a change, at most 30 times a second. When idle, the loop
 //! waits for a key.
 
-#![expect(clippy::disallowed_types, reason = "a face measures the real time between two frames")]
+#![expect(clippy::disallowed_types, reason = "a front end measures real time between frames")]
 
 use std::io::{IsTerminal as _, stdout};
 use std::mem::ManuallyDrop;

@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     fn editor_output(editor: &str) -> String {
-        let output = command(editor, "a b.ron").output().expect("a shell is here");
+        let output = command(editor, "a b.ron").output().expect("a shell exists");
         String::from_utf8_lossy(&output.stdout).trim().to_owned()
     }
 
@@ -69,7 +69,7 @@ mod tests {
         assert_eq!(editor_output("echo"), "a b.ron");
         assert_eq!(editor_output("echo --wait"), "--wait a b.ron");
         assert_eq!(editor_output("'echo' 'x  y'"), "x  y a b.ron");
-        let missing = command("no-such-editor-here", "a").output().expect("a shell is here");
+        let missing = command("no-such-editor-here", "a").output().expect("a shell exists");
         assert_eq!(missing.status.code(), Some(127));
     }
 }

@@ -172,7 +172,7 @@ mod tests {
             .expect("a plan");
         let plan = std::sync::Arc::new(plan);
         let opened = LoadedScenario { name, text: None, plan, lesson: None };
-        let mut session = OpenScenario::new(opened).expect("a stage");
+        let mut session = OpenScenario::new(opened).expect("a session");
         session.timeline_mut().seek(SimTime::from_secs(65));
         let observation = session.observation();
         let objects = Kind::ALL.iter().flat_map(|kind| {

@@ -39,7 +39,7 @@ pub struct AuditPolicy {
 /// here.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[expect(dead_code, reason = "some fields are known only so that others are refused")]
+#[expect(dead_code, reason = "some fields exist only so unknown ones are rejected")]
 #[serde(rename = "PolicyFile")]
 struct AuditPolicyFile {
     api_version: Str,

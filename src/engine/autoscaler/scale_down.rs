@@ -236,7 +236,7 @@ fn is_being_deleted(node: &Node) -> bool {
 /// The requested fraction of a node's CPU or memory, whichever is higher.
 ///
 /// Source: simulator/utilization/info.go `Calculate`.
-#[expect(clippy::cast_precision_loss, reason = "parts of a machine, not amounts")]
+#[expect(clippy::cast_precision_loss, reason = "only used for ratios")]
 fn utilization(node: &NodeInfo) -> f64 {
     let ratio = |requested: i64, allocatable: i64| requested as f64 / allocatable.max(1) as f64;
     let (requested, allocatable) = (&node.requested, &node.allocatable);

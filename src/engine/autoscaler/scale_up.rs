@@ -271,7 +271,7 @@ struct MachineCapacity {
 }
 
 impl MachineCapacity {
-    #[expect(clippy::cast_precision_loss, reason = "parts of a machine, not amounts")]
+    #[expect(clippy::cast_precision_loss, reason = "only used for ratios")]
     fn from_node(node: &Node) -> MachineCapacity {
         let capacity = |name: &Str| node.status.capacity.get(name);
         let cpu =
@@ -282,7 +282,7 @@ impl MachineCapacity {
     }
 
     /// The sum of the CPU and memory fractions that a pod requests.
-    #[expect(clippy::cast_precision_loss, reason = "parts of a machine, not amounts")]
+    #[expect(clippy::cast_precision_loss, reason = "only used for ratios")]
     fn requested_fraction(&self, pod: &PodInfo) -> f64 {
         let requests = &pod.requests.requested;
         requests.milli_cpu as f64 / self.cpu + requests.memory as f64 / self.memory

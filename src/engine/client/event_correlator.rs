@@ -147,7 +147,7 @@ impl Correlator {
             *similar = AggregateRecord::default();
         }
         similar.last = now;
-        let message = u32::try_from(full >> 32).expect("half of 64 bits are 32");
+        let message = u32::try_from(full >> 32).expect("half a u64 fits in u32");
         let first = *similar.first_message.get_or_insert(message);
         if first == message || similar.more_messages.contains(&message) {
             return false;

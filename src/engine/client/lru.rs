@@ -107,7 +107,7 @@ mod tests {
         *lru.entry(4) = 14;
         assert_eq!(*lru.entry(1), 11);
         assert_eq!(*lru.entry(3), 13);
-        assert_eq!(*lru.entry(2), 0, "2 was forgotten and is made anew");
+        assert_eq!(*lru.entry(2), 0, "2 was evicted and is recreated");
         assert_eq!(*lru.entry(4), 0, "2 pushed 4 out");
         assert_eq!(lru.len(), 3);
     }

@@ -112,7 +112,7 @@ impl Reflector {
 
     /// Takes over a retired reflector's timers, so that their stale tickets are not mistaken for new ones.
     pub(super) fn inherit_timers(&mut self, retired: &Reflector) {
-        assert!(retired.is_retired(), "an informer is announced once a life");
+        assert!(retired.is_retired(), "an informer registers once per start");
         self.retry_alarm = retired.retry_alarm;
         self.resync_alarm = retired.resync_alarm;
     }

@@ -227,7 +227,7 @@ fn ping_detects_a_server_restart() {
     sim.restart(server);
     put_pod(&mut sim, 6, "n1");
     sim.run_for(Span::secs(1));
-    assert!(!is_in_sync(&sim), "the watch is gone and nobody said so");
+    assert!(!is_in_sync(&sim), "the watch was dropped silently");
     sim.run_for(Span::secs(32));
     assert!(is_in_sync(&sim), "a ping on an unknown connection is refused");
 }
@@ -260,7 +260,7 @@ fn unanswered_call_times_out() {
     let (at, _, result) = mirror(&sim).responses[0];
     assert_eq!(result, Err(StatusReason::ConnectionLost));
     assert_eq!(at, SimTime::from_secs(61));
-    assert!(mirror(&sim).client.server().is_some(), "the connection itself is well");
+    assert!(mirror(&sim).client.server().is_some(), "the connection is healthy");
 }
 
 #[test]

@@ -138,6 +138,6 @@ impl<'s, I: Iterator<Item = &'s ObjectKey>> Iterator for ObjectsByKey<'s, I> {
     #[inline(never)]
     fn next(&mut self) -> Option<&'s Object> {
         let key = self.keys.next()?;
-        Some(self.store.get(key).expect("whatever is in the order or in an index is stored"))
+        Some(self.store.get(key).expect("every ordered or indexed entry is stored"))
     }
 }

@@ -118,7 +118,7 @@ fn snapshot_has_kind(spec: &ClusterSpec, kind: Kind) -> bool {
 }
 
 fn to_u32(count: usize) -> u32 {
-    u32::try_from(count).expect("fewer than 2^32 of anything")
+    u32::try_from(count).expect("the count fits in u32")
 }
 
 /// Creates a fully connected site for each zone and for the external network.

@@ -147,7 +147,7 @@ impl Cluster {
             | ActorRole::Etcd(_)
             | ActorRole::Runtime(_)
             | ActorRole::Traffic(_) => {
-                unreachable!("{:?} is no client of the API", self.role(cx.me()))
+                unreachable!("{:?} is not an API client", self.role(cx.me()))
             }
         }
     }

@@ -75,7 +75,7 @@ pub(crate) mod statefulset {
     pub use crate::controllers::statefulset::truncate_history as superfluous;
 
     /// Replaces the constructor of the former unit struct.
-    #[expect(non_upper_case_globals, reason = "it has the name of the struct")]
+    #[expect(non_upper_case_globals, reason = "named after the struct")]
     pub const StatefulSetController: crate::controllers::statefulset::StatefulSetController =
         crate::controllers::statefulset::StatefulSetController::NEW;
 }

@@ -164,7 +164,7 @@ mod tests {
     #[test]
     fn csr_is_signed_only_for_the_requesting_kubelet() {
         let csr = submit_csr(&node_user_name("n1"));
-        let since = csr.metadata.creation_timestamp.expect("it was made");
+        let since = csr.metadata.creation_timestamp.expect("it exists");
         let until = certificate_expiry(&csr).expect("it was signed");
         assert!(has_condition(&csr, "Approved"));
         assert_eq!(until.0.since(since.0), Span::hours(1));

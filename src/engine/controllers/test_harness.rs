@@ -116,7 +116,7 @@ impl Harness {
             }
             inspect(self);
         }
-        panic!("the controllers do not come to rest");
+        panic!("the controllers do not converge");
     }
 
     pub(super) fn run_until_idle(&mut self) {
@@ -219,7 +219,7 @@ impl Harness {
 
     /// Delivers one watch event without running any workers.
     pub(super) fn deliver_one_change(&mut self) {
-        let change = self.store.changes.pop_front().expect("there is something to hear");
+        let change = self.store.changes.pop_front().expect("a message is pending");
         self.deliver_change(change);
     }
 

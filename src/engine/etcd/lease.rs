@@ -205,7 +205,7 @@ impl Lessor {
                 break;
             };
             self.expiry_queue.remove(&(at, id));
-            let lease = self.leases.get_mut(&id).expect("the agenda knows only leases that exist");
+            let lease = self.leases.get_mut(&id).expect("only existing leases are queued");
             let retry = now + EXPIRED_LEASE_RETRY_INTERVAL;
             lease.check_at = Some(retry);
             self.expiry_queue.insert((retry, id));
@@ -220,7 +220,7 @@ impl Lessor {
     }
 
     fn set_expiry(&mut self, id: LeaseId, expiry: SimTime) {
-        let lease = self.leases.get_mut(&id).expect("the callers have just seen the lease");
+        let lease = self.leases.get_mut(&id).expect("callers check that the lease exists");
         if let Some(at) = lease.check_at.replace(expiry) {
             self.expiry_queue.remove(&(at, id));
         }
@@ -287,7 +287,7 @@ mod tests {
         assert_eq!(
             lessor.take_expired(at(20), 10),
             Vec::<LeaseId>::new(),
-            "its revocation is under way"
+            "its revocation is in flight"
         );
         assert_eq!(lessor.take_expired(at(22), 10), [7], "it is still there, so once more");
         assert!(lessor.revoke(7).is_ok() && lessor.next_expiry().is_none());

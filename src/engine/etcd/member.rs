@@ -127,7 +127,7 @@ impl Member {
         peers: Arc<[Slot]>,
         (index, initial_size): (usize, usize),
     ) -> Self {
-        assert!(index < peers.len(), "a member is one of the members");
+        assert!(index < peers.len(), "the member is in the cluster");
         let (config, id) = (config.with_derived_timeouts(), NodeId(index as u64 + 1));
         let voters = VoterSet::new((1..=initial_size as u64).map(NodeId));
         let disk = MemberDisk::new(voters, config.fsync);
@@ -169,7 +169,7 @@ impl Member {
     }
 
     pub(super) fn with_empty_data_dir(&self) -> Self {
-        let index = host_index(self.id).expect("a member is one of the members");
+        let index = host_index(self.id).expect("the member is in the cluster");
         let mut member = Member::new(self.config.clone(), self.peers.clone(), index);
         member.inherit_host_state(self);
         member

@@ -346,7 +346,7 @@ mod tests {
         assert_eq!(observe(200, 29), None);
         assert_eq!(observe(200, 30).map(|crossed| crossed.grace), Some(Span::secs(20)));
         assert_eq!(observe(400, 40), None);
-        assert_eq!(observe(200, 50), None, "patience begins anew");
+        assert_eq!(observe(200, 50), None, "the timer restarts");
         assert_eq!(observe(99, 60).map(|crossed| crossed.grace), Some(IMMEDIATE_GRACE_PERIOD));
     }
 

@@ -103,7 +103,7 @@ impl ProbeSchedule {
     /// Removes the next tick when a timer fires. The probe ends unless it is rescheduled or put to sleep.
     pub(super) fn pop(&mut self, now: SimTime) -> Option<Tick> {
         let (mut order, prober) = self.awake.pop_first()?;
-        debug_assert!(order.due <= now, "a timer rings only for a probe that is due");
+        debug_assert!(order.due <= now, "a timer fires only for a probe that is due");
         let is_late = order.due < now;
         if is_late || matches!(order.rank, ProbeRank::New(_)) {
             self.serial += 1;

@@ -293,7 +293,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     fn enter_role(&mut self, term: Term, state: RoleState) {
         let (role, leader, old_term) = (self.role(), self.leader(), self.term);
         if term != self.term {
-            assert!(term > self.term, "a term never goes back");
+            assert!(term > self.term, "a term never decreases");
             self.term = term;
             self.vote = None;
         }

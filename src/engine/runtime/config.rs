@@ -278,7 +278,7 @@ mod tests {
         let model = overrides.over(&init);
         assert_eq!((model.exit_code, model.runs_for), (3, Some(Span::secs(1))));
         let server = overrides.over(&AppModel::default());
-        assert!(server.runs_for.is_some(), "who has an exit code ends");
+        assert!(server.runs_for.is_some(), "an exit code implies exit");
         let overrides = AppModelOverrides {
             listens_after: Some(Span::secs(9)),
             ..AppModelOverrides::default()

@@ -242,7 +242,7 @@ mod tests {
             "no pod here, but one in the zone"
         );
         assert_eq!(nodes_for("PreferClose", &all), ["n1", "n2"]);
-        assert_eq!(nodes_for("PreferSameZone", &all[2..]), ["n3"], "nobody is near");
+        assert_eq!(nodes_for("PreferSameZone", &all[2..]), ["n3"], "none in the zone");
         assert_eq!(nodes_for("", &all).len(), 3);
     }
 }

@@ -180,7 +180,7 @@ impl Runtime {
     /// Boots the machine. After a crash it notifies the kubelet, which may still be waiting for replies.
     pub fn start(&mut self, cx: &mut Cx<'_>, start: StartReason) {
         let is_clean = start == StartReason::Boot || self.containers.is_empty();
-        assert!(is_clean, "a machine begins a new life with nothing running");
+        assert!(is_clean, "a machine boots with nothing running");
         self.resume_restored_containers(cx);
         self.init_proxy_state(cx);
         if start == StartReason::Restart {

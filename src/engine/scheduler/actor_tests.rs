@@ -159,7 +159,7 @@ fn standby_scheduler_takes_over_from_a_partitioned_leader() {
     });
     run.run_for(Span::secs(25));
     assert_eq!(stored_pod(&run, "web").spec.node_name, "n1");
-    assert!(!run.world().components[leader].is_leader(), "who cannot renew gives up");
+    assert!(!run.world().components[leader].is_leader(), "failed renewal steps down");
 }
 
 #[test]
@@ -376,7 +376,7 @@ fn preemption_proceeds_at_the_client_rate_limit() {
         let key = ObjectKey::new("default", format!("small-{n}"));
         run.world().store.get(Kind::Pod, &key).is_some()
     });
-    assert_eq!(left.count(), 0, "nobody more than needed, nobody less");
+    assert_eq!(left.count(), 0, "exactly as many as needed");
 }
 
 #[test]

@@ -146,7 +146,7 @@ mod tests {
         ]
         .into_iter()
         .collect();
-        assert_eq!(selectors.default_selector(&pod), None, "it belongs to nobody");
+        assert_eq!(selectors.default_selector(&pod), None, "it has no owner");
         let owner = OwnerReference {
             kind: Kind::StatefulSet,
             name: Str::from("db"),

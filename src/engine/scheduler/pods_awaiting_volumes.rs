@@ -133,12 +133,12 @@ mod tests {
         let recheck = |pods: &mut PodsAwaitingVolumes, at| -> Vec<Uid> {
             pods.take_touched(SimTime::from_secs(at)).into_iter().collect()
         };
-        assert_eq!(recheck(&mut pods, 1), [Uid::new(1), Uid::new(2)], "a first look");
+        assert_eq!(recheck(&mut pods, 1), [Uid::new(1), Uid::new(2)], "first check");
         assert_eq!(recheck(&mut pods, 1), [], "nothing happened");
         pods.touch_claim(&ObjectKey::new("default", "b"));
         assert_eq!(recheck(&mut pods, 1), [Uid::new(2)]);
         assert_eq!(pods.next_due(), Some(SimTime::from_secs(100)));
-        assert_eq!(recheck(&mut pods, 100), [Uid::new(1)], "its time is over");
+        assert_eq!(recheck(&mut pods, 100), [Uid::new(1)], "it has expired");
         pods.remove(Uid::new(1));
         pods.touch_claim(&ObjectKey::new("default", "a"));
         assert_eq!(recheck(&mut pods, 100), []);

@@ -185,7 +185,7 @@ mod tests {
             "there is no such class"
         );
         table.set_class(&"c".into(), Some(&class("k8s.io/ingress-nginx")));
-        let (route, _) = table.lead(("k8s.io/ingress-nginx", &|_| true), &url).expect("a way");
+        let (route, _) = table.lead(("k8s.io/ingress-nginx", &|_| true), &url).expect("a route");
         assert_eq!(route.service, ObjectKey::new("shop", "web"));
         assert!(table.lead(("traefik.io/ingress-controller", &|_| true), &url).is_none());
     }

@@ -102,7 +102,7 @@ pub fn read_from<V: SettingValue + PartialOrd>(
 ) -> Result<V, &'static str> {
     let value = V::read(text).ok_or(V::EXPECTED)?;
     let bound = min.strip_prefix(AT_LEAST).and_then(V::read);
-    let bound = bound.expect("the least value is one of its type");
+    let bound = bound.expect("the minimum is valid for its type");
     let is_off = off.iter().any(|off| V::read(off).is_some_and(|off| off == value));
     if value >= bound || is_off { Ok(value) } else { Err(min) }
 }

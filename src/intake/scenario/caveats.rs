@@ -460,7 +460,7 @@ mod tests {
         let volume = "---\napiVersion: v1\nkind: PersistentVolume\nmetadata: {name: v}\nspec: {accessModes: \
                       [ReadWriteOnce], storageClassName: fast, capacity: {storage: 1Gi}, hostPath: {path: /x}}\n";
         assert_eq!(count("Immediate", ""), 1);
-        assert_eq!(count("WaitForFirstConsumer", ""), 0, "nobody asks for it yet");
+        assert_eq!(count("WaitForFirstConsumer", ""), 0, "not requested yet");
         assert_eq!(count("Immediate", volume), 0, "it gets this one");
     }
 }

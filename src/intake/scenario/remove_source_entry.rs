@@ -185,7 +185,7 @@ mod tests {
         assert_eq!(
             without_step(text, 2).as_deref(),
             Some(text),
-            "what was done by hand stands in no text"
+            "user actions are in no source file"
         );
     }
 }

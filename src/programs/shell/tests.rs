@@ -22,7 +22,7 @@ fn behavior_of(
     let json = serde_json::json!({"containers": [container], "restartPolicy": policy});
     let spec: PodSpec = serde_json::from_value(json).expect("a pod's spec");
     predict_behavior(Catalog::built_in(), (&spec, ContainerIndex(0)), &meta(), lookup)
-        .expect("a command that is read")
+        .expect("a valid command")
 }
 
 fn run_script(script: &str, policy: &str) -> CommandBehavior {

@@ -16,7 +16,7 @@ pub fn name(kind: Kind, key: &ObjectKey) -> String {
 }
 
 /// Describes an object's state as (label, value) rows.
-#[expect(clippy::wildcard_enum_match_arm, reason = "a kind without a description has none")]
+#[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no description")]
 pub fn rows(object: &Object, model: &CommittedState, lang: Lang) -> Vec<(&'static str, String)> {
     let mut rows = Vec::new();
     match object {

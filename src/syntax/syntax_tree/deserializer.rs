@@ -231,10 +231,7 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
         self.deserialize_f64(visitor)
     }
 
-    #[expect(
-        clippy::cast_precision_loss,
-        reason = "a whole number written where a fraction is asked for"
-    )]
+    #[expect(clippy::cast_precision_loss, reason = "an integer given where a float is expected")]
     fn deserialize_f64<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, DeserializeError> {
         let reader = self.unwrap_single_arg()?;
         if let Value::Float(number) = reader.node.value {

@@ -114,7 +114,7 @@ impl TestPage {
 }
 
 pub(crate) fn text(value: &Value) -> String {
-    value.as_str().unwrap_or_else(|| panic!("{value} is no text")).to_owned()
+    value.as_str().unwrap_or_else(|| panic!("{value} is not text")).to_owned()
 }
 
 pub(crate) fn upload(name: &str, text: &str) -> Value {

@@ -221,7 +221,7 @@ mod tests {
         assert!(score(&[""], header("RegularExpression", "^t.o$")).is_some());
         assert!(score(&["shop.example"], json!([])).is_none());
         assert!(score(&["*.a.shop.example"], json!([])).is_none());
-        assert!(score(&[""], json!([{"path": {"value": "/car"}}])).is_none(), "name by name");
+        assert!(score(&[""], json!([{"path": {"value": "/car"}}])).is_none(), "by segment");
         assert!(score(&[""], json!([{"queryParams": [{"name": "a", "value": "b"}]}])).is_none());
         assert!(score(&[""], json!([{"path": {"value": "/x"}}, {}])).is_some(), "one is enough");
     }

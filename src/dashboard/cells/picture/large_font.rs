@@ -127,7 +127,7 @@ mod tests {
     #[test]
     fn all_status_words_have_glyphs_and_fit_a_machine() {
         for word in LargeStatusLabel::ALL.iter().flat_map(|key| [key.pair().tr, key.pair().en]) {
-            let rows = render_word(word).unwrap_or_else(|| panic!("{word}: a letter is missing"));
+            let rows = render_word(word).unwrap_or_else(|| panic!("{word}: a glyph is missing"));
             assert!(rows.iter().all(|row| row.chars().count() <= 24), "{word}");
         }
         assert_eq!(render_word("LI").unwrap_or_default(), ["█   ▀█▀ ", "█    █  ", "▀▀▀ ▀▀▀ "]);

@@ -139,5 +139,5 @@ fn level(name: &str, spec: &Value) -> Object {
 fn object(kind: Kind, name: &str, spec: &Value) -> Object {
     let annotations = json!({"apf.kubernetes.io/autoupdate-spec": "true"});
     let json = json!({"metadata": {"name": name, "annotations": annotations}, "spec": spec});
-    Object::from_json(kind, json).expect("a level or a schema that is written here")
+    Object::from_json(kind, json).expect("a valid built-in level or schema")
 }

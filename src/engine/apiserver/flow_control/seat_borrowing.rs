@@ -108,7 +108,7 @@ pub(super) fn update_borrowing(now: SimTime, levels: &mut [PriorityLevel]) {
 }
 
 #[expect(clippy::cast_possible_truncation, reason = "there are fewer seats than 2^32")]
-#[expect(clippy::cast_sign_loss, reason = "no level gets less than nothing")]
+#[expect(clippy::cast_sign_loss, reason = "no level's value is negative")]
 fn round_seats(seats: f64) -> u32 {
     seats.round() as u32
 }

@@ -119,7 +119,7 @@ mod tests {
 
     #[test]
     fn resize_keeps_other_resources_and_bumps_the_generation() {
-        let object = resize("web", &[("cpu", "2")], &[]).expect("it may");
+        let object = resize("web", &[("cpu", "2")], &[]).expect("allowed");
         let json = object.to_json();
         let resources = &json["spec"]["containers"][0]["resources"];
         assert_eq!(resources["requests"], json!({"cpu": "2", "memory": "1Gi"}));

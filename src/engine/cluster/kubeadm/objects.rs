@@ -26,7 +26,7 @@ const CLUSTER_CRITICAL: &str = "system-cluster-critical";
 
 /// Parses and defaults a manifest defined in this file.
 fn parse_object<R: Resource>(kind: Kind, json: Value) -> Arc<R> {
-    let mut object = Object::from_json(kind, json).expect("the object of this file has its shape");
+    let mut object = Object::from_json(kind, json).expect("the built-in object is well formed");
     object.complete();
     R::of(&object).expect("it has its own kind").clone()
 }

@@ -33,7 +33,7 @@ fn converge(harness: &mut Harness) {
             return;
         }
     }
-    panic!("the cluster does not come to rest");
+    panic!("the cluster does not converge");
 }
 
 /// A harness in which `web` runs `replicas` pods of image `a`.

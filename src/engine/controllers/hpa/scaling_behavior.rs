@@ -304,7 +304,7 @@ fn scale_down_limit(current: i32, rules: &DirectionRules, events: &ScaleEvents, 
 }
 
 /// Truncates, saturating at the bounds of `i32`.
-#[expect(clippy::cast_possible_truncation, reason = "cutting the fraction off is the purpose")]
+#[expect(clippy::cast_possible_truncation, reason = "truncation is intended")]
 fn floor(number: f64) -> i32 {
     number as i32
 }

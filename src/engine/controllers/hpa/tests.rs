@@ -311,7 +311,7 @@ fn unavailable_metric_blocks_scale_down_but_not_scale_up() {
                resource (get queue.external.metrics.k8s.io)";
     set_pods(&mut harness, 3, 50);
     harness.advance(Span::mins(6));
-    assert_eq!(replicas(&harness), 3, "nobody knows whether fewer would do");
+    assert_eq!(replicas(&harness), 3, "fewer might not be enough");
     assert_eq!(take_unique_events(&mut harness).first().map(String::as_str), Some(message));
     set_pods(&mut harness, 3, 500);
     harness.advance(Span::secs(16));

@@ -282,8 +282,8 @@ impl TaintQueue {
 }
 
 /// The time between tokens, or `None` for a rate of zero.
-#[expect(clippy::cast_possible_truncation, reason = "cutting the fraction off is the purpose")]
-#[expect(clippy::cast_sign_loss, reason = "a rate that is not above zero has left already")]
+#[expect(clippy::cast_possible_truncation, reason = "truncation is intended")]
+#[expect(clippy::cast_sign_loss, reason = "non-positive rates are handled earlier")]
 fn token_interval(rate: f64) -> Option<Span> {
     (rate > 0.0).then(|| Span::nanos((1e9 / rate) as u64))
 }

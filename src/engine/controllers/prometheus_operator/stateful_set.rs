@@ -74,7 +74,7 @@ fn server_profile(kind: Kind) -> &'static ServerProfile {
     SERVERS
         .iter()
         .find(|server| server.kind == kind)
-        .expect("only the operator's kinds are asked about")
+        .expect("only the operator's kinds are queried")
 }
 
 /// The key of a custom resource's StatefulSet.

@@ -25,7 +25,7 @@ impl RaftDeadlineTimer {
 /// The random part of an election timeout, in ticks.
 pub(super) fn jitter(cx: &mut Cx<'_>, bound: u32) -> u32 {
     let value = cx.chance(ELECTION).below(u64::from(bound));
-    u32::try_from(value).expect("a draw is below its bound")
+    u32::try_from(value).expect("the value is in range")
 }
 
 impl Member {

@@ -68,7 +68,7 @@ impl Member {
         }
         let Some(flushed) = self.disk.finish_fsync() else { return };
         if let Some((index, image)) = flushed.snapshot {
-            let image = image.expect("a snapshot on its way carries the store");
+            let image = image.expect("a sent snapshot contains the store");
             self.store.restore(&image);
             self.node.reconfigure(self.store.voters());
             self.disk.set_consistent_index(index);

@@ -233,7 +233,7 @@ impl EntrySlab {
     }
 
     fn get(&self, id: EntryId) -> &KeyEntry {
-        self.try_get(id).expect("a place in use holds an entry")
+        self.try_get(id).expect("an occupied slot has an entry")
     }
 
     fn slot(&mut self, id: EntryId) -> &mut Option<KeyEntry> {
@@ -241,7 +241,7 @@ impl EntrySlab {
     }
 
     fn get_mut(&mut self, id: EntryId) -> &mut KeyEntry {
-        self.slot(id).as_mut().expect("a place in use holds an entry")
+        self.slot(id).as_mut().expect("an occupied slot has an entry")
     }
 
     fn add(&mut self, entry: KeyEntry) -> EntryId {
@@ -258,7 +258,7 @@ impl EntrySlab {
 
     fn take(&mut self, id: EntryId) -> KeyEntry {
         self.free.push(id);
-        self.slot(id).take().expect("a place in use holds an entry")
+        self.slot(id).take().expect("an occupied slot has an entry")
     }
 }
 

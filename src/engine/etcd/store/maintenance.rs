@@ -119,7 +119,7 @@ impl Fnv {
     /// XORs the high and low halves.
     fn fold_to_u32(&self) -> u32 {
         let low = self.0 & u64::from(u32::MAX);
-        u32::try_from(low ^ (self.0 >> 32)).expect("both are halves of a word")
+        u32::try_from(low ^ (self.0 >> 32)).expect("both halves fit in u32")
     }
 }
 

@@ -163,7 +163,7 @@ mod tests {
         assert!(ids.is_sorted_by(|a, b| a < b) && !ids.contains(&newest), "{ids:?} {newest}");
         let mut lagging = MvccStore::new(StoreConfig::default());
         lagging.know_members((1..=3).map(|id| MemberInfo { id, learner: false, started: true }));
-        assert!(!lagging.was_removed(newest), "an id from its future is not a removed one");
+        assert!(!lagging.was_removed(newest), "a future ID does not count as removed");
         lagging.restore(&store.image());
         assert!(ids.iter().all(|id| lagging.was_removed(*id)) && !lagging.was_removed(newest));
     }

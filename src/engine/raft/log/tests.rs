@@ -91,7 +91,7 @@ fn committed_entries_are_delivered_once_and_only_when_stable() {
     log.take_unwritten();
     log.stable_to(3);
     assert_eq!(log.take_committed(8).len(), 1, "a batch is limited by its size");
-    assert_eq!(log.take_committed(0).len(), 1, "but one entry always leaves");
+    assert_eq!(log.take_committed(0).len(), 1, "but one entry is always sent");
     assert!(!log.has_committed());
 }
 
@@ -101,7 +101,7 @@ fn compaction_stops_at_the_snapshot_and_keeps_the_last_compacted_term() {
     log.commit_to(3);
     log.take_committed(Bytes::MAX);
     log.applied_to(2);
-    assert!(!log.compact(2), "nothing stands for the entries yet");
+    assert!(!log.compact(2), "no snapshot covers the entries yet");
     assert!(log.create_snapshot(3, VoterSet::default(), ()).is_none(), "3 is not applied");
     assert!(log.create_snapshot(2, VoterSet::default(), ()).is_some());
     assert!(log.compact(3));

@@ -69,7 +69,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         if !progress.recent_active {
             return false;
         }
-        let snapshot = self.log.snapshot().expect("a snapshot stands for what was compacted");
+        let snapshot = self.log.snapshot().expect("a snapshot covers the compacted entries");
         progress.become_snapshot(snapshot.position.index);
         let body = Body::Snapshot(snapshot.clone());
         self.send(to, body);

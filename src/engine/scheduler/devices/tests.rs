@@ -118,7 +118,7 @@ fn allocated_device_is_exclusive_and_local_to_its_node() {
     let single = json!({"requests": [{"name": "gpu", "exactly": {"deviceClassName": "gpu"}}]});
     let mut devices = cache_with(&[single.clone(), single]);
     let first = pod(1);
-    let needs = devices.wishes(&first).expect("it can be had").expect("a claim");
+    let needs = devices.wishes(&first).expect("it is available").expect("a claim");
     let chosen = needs.choose("b").expect("no error").expect("a device");
     for claim in needs.reserved(&first, "b", &chosen) {
         devices.objects.set(Kind::ResourceClaim, claim.key(), Some(claim));
@@ -127,7 +127,7 @@ fn allocated_device_is_exclusive_and_local_to_its_node() {
     assert!(
         reloaded.are_near("b", &Labels::default()) && !reloaded.are_near("a", &Labels::default())
     );
-    let both = devices.wishes(&pod(2)).expect("it can be had").expect("claims");
+    let both = devices.wishes(&pod(2)).expect("it is available").expect("claims");
     assert_eq!(both.choose("b"), Ok(None));
 }
 
@@ -138,7 +138,7 @@ fn tainted_device_requires_a_toleration() {
         let spec = json!({"deviceSelector": selector, "taint": {"key": "hot", "effect": effect}});
         let rule = object(Kind::DeviceTaintRule, json!({"metadata": {"name": "r"}, "spec": spec}));
         devices.objects.replace(Kind::DeviceTaintRule, &[rule]);
-        let needs = devices.wishes(&pod(1)).expect("it can be had").expect("a claim");
+        let needs = devices.wishes(&pod(1)).expect("it is available").expect("a claim");
         let chosen = needs.choose("a").expect("no error");
         chosen.map_or_else(|| "nothing".into(), |all| all[0][0].id.device.clone())
     };

@@ -24,7 +24,7 @@ pub mod volume_zone;
 pub use crate::aliases::scheduler_plugins::*;
 
 /// Truncates like Go's `int64(x)`.
-#[expect(clippy::cast_possible_truncation, reason = "cutting the fraction off is the purpose")]
+#[expect(clippy::cast_possible_truncation, reason = "truncation is intended")]
 pub(crate) fn truncate_to_i64(value: f64) -> i64 {
     value as i64
 }

@@ -224,7 +224,7 @@ mod tests {
             snapshot.claims.set_volume(&"v".into(), Some(Arc::new(volume.clone())));
             snapshot.claims.set_class(&"zonal".into(), Some(Arc::new(class)));
             let PreFiltered::Ready(needs) = VolumeBinding.pre_filter(&info, &mut snapshot) else {
-                panic!("there is something to look at");
+                panic!("the plugin is not skipped");
             };
             let mut node = Node::default();
             node.metadata.labels = Labels::default().with("zone", zone);

@@ -70,7 +70,7 @@ fn event_while_in_flight_is_not_missed() {
     queue.on_event(&node_added(), &profile, at(0));
     queue.give_back(Uid::new(1), refused_by_unschedulable(), &profile, at(0));
     assert_eq!((queue.sizes().unschedulable, queue.sizes().backoff), (0, 1));
-    assert!(queue.events.is_empty(), "nobody in flight needs the event any more");
+    assert!(queue.events.is_empty(), "no in-flight pod still needs the event");
 }
 
 #[test]

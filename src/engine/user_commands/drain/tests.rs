@@ -57,7 +57,7 @@ fn pods_that_need_a_flag_block_the_whole_drain() {
             pod("cache", Some("ReplicaSet"), local.clone()),
         ]
     };
-    let (outcome, _) = run_drain(DrainFlags::default(), pods(), |_| panic!("nobody may go"));
+    let (outcome, _) = run_drain(DrainFlags::default(), pods(), |_| panic!("none may go"));
     let text = outcome.expect_err("an error");
     for part in [
         "--ignore-daemonsets to ignore): default/log",

@@ -183,7 +183,7 @@ mod tests {
         assert_eq!(missing_permission_caveats(&ObjectIndex::new(vec![&script, &pod])).len(), 1);
         assert!(
             missing_permission_caveats(&ObjectIndex::new(vec![&pod])).is_empty(),
-            "nobody knows what it says"
+            "its content is unknown"
         );
         let other = json!({"metadata": {"name": "q", "namespace": "default"}, "spec": {"containers": [
             {"name": "a", "image": "x:1", "command": ["kubectl", "--kubeconfig=/k/c", "get", "pods"]}]}});

@@ -108,7 +108,7 @@ expect: [requests(traffic: "c", lost_at_most: 0)])"##
         };
         let some = "[{from: [{podSelector: {matchLabels: {app: shop}}}]}]";
         assert!(open(some, ""));
-        assert!(!open(some, "from: node(\"n1\"),"), "a node is no pod");
+        assert!(!open(some, "from: node(\"n1\"),"), "a node is not a pod");
         assert!(!open("[]", "") && !open("[{}]", ""), "nobody, or everybody");
     }
 }

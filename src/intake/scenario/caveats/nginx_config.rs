@@ -169,7 +169,7 @@ mod tests {
         };
         assert!(!is_closed("php:8.3-fpm", 9000));
         assert!(is_closed("php:8.3-fpm", 9001));
-        assert!(!is_closed("shop/web:1", 9001), "nobody knows");
+        assert!(!is_closed("shop/web:1", 9001), "unknown");
         let custom = serde_json::json!({"containers": [{"name": "w", "image": "nginx"}, {"name": "c",
             "image": "php:8.3-fpm",
             "volumeMounts": [{"name": "v", "mountPath": "/usr/local/etc/php-fpm.d/z.conf"}]}]});
@@ -181,7 +181,7 @@ mod tests {
                 &custom.containers[0],
                 9001
             ),
-            "a file may say another port"
+            "a file may set another port"
         );
     }
 

@@ -143,7 +143,7 @@ mod tests {
     #[test]
     fn flex_volume_gets_a_caveat_only_if_its_driver_is_installed() {
         let volume = "flexVolume: {driver: k8s/nfs}";
-        assert!(caveat_fields("", volume, "").is_empty(), "it is missing, and that is no doubt");
+        assert!(caveat_fields("", volume, "").is_empty(), "it is missing, which is not a caveat");
         let path = format!("/usr/libexec/kubernetes/{}", super::FLEX_DRIVER_DIR);
         let installs = format!(
             "---\napiVersion: v1\nkind: Pod\nmetadata: {{name: i}}\nspec: {{containers: [{{name: c, image: \

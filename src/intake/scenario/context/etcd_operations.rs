@@ -41,7 +41,7 @@ impl StepContext<'_> {
     pub fn lose_disk(&mut self, slot: Slot) {
         self.crash(slot);
         let Some(ActorRole::Etcd(member)) = self.world().directory().role(slot) else { return };
-        let number = usize::try_from(member).expect("a member has a small number");
+        let number = usize::try_from(member).expect("member indexes are small");
         if let Some(member) = self.sim.world_mut().etcd_member_mut(number) {
             member.disk_mut().lose();
         }

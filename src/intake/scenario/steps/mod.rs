@@ -300,13 +300,13 @@ mod tests {
         let mut rng = Stream::new(1, Slot(0), Purpose::named("storm"));
         for (draw, word) in Action::FAULTS.iter().zip(Action::WORDS) {
             for _ in 0..50 {
-                let fault = draw(&mut rng, &targets).expect("something to strike");
+                let fault = draw(&mut rng, &targets).expect("a fault target");
                 assert_eq!(fault.word(), *word);
-                assert!(fault_description(word).is_some(), "{word} is not told");
+                assert!(fault_description(word).is_some(), "{word} has no text");
                 let mut current = fault;
                 for round in 0.. {
-                    assert!(round < 40, "{current:?} is made simpler without end");
-                    let text = current.written().expect("a fault has words");
+                    assert!(round < 40, "shrinking {current:?} never ends");
+                    let text = current.written().expect("a description");
                     assert_eq!(action(&text, Lang::En).as_ref(), Ok(&current), "{text}");
                     let simpler = current.simpler();
                     assert!(!simpler.contains(&current), "{current:?} is no simpler than itself");

@@ -182,7 +182,7 @@ fn service_variables_are_set_for_existing_services() {
             &meta(),
             (&|_| Some(true), Some(&links)),
         );
-        let behavior = behavior.expect("a command that is read");
+        let behavior = behavior.expect("a valid command");
         assert_eq!((behavior.end, behavior.hangs_on), (exits(0, code), None), "{script}");
     }
 }
@@ -230,7 +230,7 @@ fn chown_and_chmod_fail_without_permission() {
             predict_behavior(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| {
                 Some(true)
             });
-        behavior.expect("a command that is read").end
+        behavior.expect("a valid command").end
     };
     let none = serde_json::json!({"capabilities": {"drop": ["ALL"]}});
     let some = serde_json::json!({"capabilities": {"drop": ["ALL"], "add": ["CHOWN"]}});

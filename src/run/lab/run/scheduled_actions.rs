@@ -96,7 +96,7 @@ impl Run {
                 self.step_context(&step.objects).act(&step.action.value)
             }
             AgendaEntry::Action(number) => {
-                let entry = self.actions.get(number).expect("the agenda names what was done");
+                let entry = self.actions.get(number).expect("a scheduled action exists");
                 self.check_etcd_for(&entry.action);
                 self.begin_request((&entry.action, &entry.objects), Some(number));
                 self.step_context(&entry.objects).act(&entry.action)
