@@ -7,7 +7,7 @@ use prova::dashboard::app::{App, DisplayOptions, Effect, GradingUpdate};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::texts::Lang;
 
-use crate::sitting::{open_exercise, save};
+use crate::exercises::{open_exercise, save};
 use crate::stage::{keys, screen_text};
 
 fn small() -> DisplayOptions {

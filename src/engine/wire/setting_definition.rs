@@ -89,7 +89,7 @@ pub const AT_LEAST: &str = "at least ";
 
 /// Parses a non-numeric value. The error describes the expected format.
 pub fn read<V: SettingValue>(text: &str) -> Result<V, &'static str> {
-    const { assert!(!V::IS_QUANTITY, "a quantity needs its least value") };
+    const { assert!(!V::IS_QUANTITY, "a quantity needs a minimum") };
     V::read(text).ok_or(V::EXPECTED)
 }
 
