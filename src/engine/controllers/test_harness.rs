@@ -219,7 +219,7 @@ impl Harness {
 
     /// Delivers one watch event without running any workers.
     pub(super) fn deliver_one_change(&mut self) {
-        let change = self.store.changes.pop_front().expect("a message is pending");
+        let change = self.store.changes.pop_front().expect("a change is pending");
         self.deliver_change(change);
     }
 

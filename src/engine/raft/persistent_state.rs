@@ -62,7 +62,7 @@ impl<D: Clone, S: Clone> Storage<D, S> {
             while self.entries.back().is_some_and(|entry| entry.index >= first.index) {
                 self.entries.pop_back();
             }
-            assert_eq!(self.last_index() + 1, first.index, "a log on disk has no hole");
+            assert_eq!(self.last_index() + 1, first.index, "a log on disk has no gap");
             self.entries.extend(write.entries.iter().cloned());
         }
         if let Some(hard_state) = write.hard_state {
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "a log on disk has no hole")]
+    #[should_panic(expected = "a log on disk has no gap")]
     fn out_of_order_write_panics() {
         let mut disk = Storage::new(VoterSet::default());
         disk.save(&write(1, 5, 1, 1));
