@@ -3,6 +3,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 
+use crate::api::Quantity;
 use crate::lab::{Run, holds};
 use crate::scenario::expect::predicate::Predicate;
 use crate::texts::{Key as _, Lang};
@@ -235,22 +236,6 @@ impl FieldRequirement {
 }
 
 /// A number, or a quantity such as `250m` or `1Gi`.
-fn parse_quantity(value: &Value) -> Option<f64> {
-    const KI: f64 = 1024.0;
-    const UNITS: [(&str, f64); 10] = [
-        ("", 1.0),
-        ("m", 1e-3),
-        ("k", 1e3),
-        ("M", 1e6),
-        ("G", 1e9),
-        ("T", 1e12),
-        ("Ki", KI),
-        ("Mi", KI * KI),
-        ("Gi", KI * KI * KI),
-        ("Ti", KI * KI * KI * KI),
-    ];
-    let Some(text) = value.as_str() else { return value.as_f64() };
-    UNITS
-        .iter()
-        .find_map(|(unit, factor)| Some(text.strip_suffix(unit)?.parse::<f64>().ok()? * factor))
+fn parse_quantity(value: &Value) -> Option<Quantity> {
+    value.as_str().map_or_else(|| value.to_string().parse(), str::parse).ok()
 }
