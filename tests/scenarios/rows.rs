@@ -37,7 +37,7 @@ fn render_table(rows: &[TopicRow], results: &ExpectationResults) -> String {
         rows.iter().partition(|row| row.scenario.is_empty());
     let mut lines = vec![
         "# What the course notes name".to_owned(),
-        "\nWritten by `PROVA_REWRITE=1 cargo test --test scenarios`, which plays every scenario."
+        "\nWritten by `PROVA_REWRITE=1 cargo test --test scenarios`, which runs every scenario."
             .to_owned(),
         format!("\n## Shown by a run: {} of {ROW_COUNT}\n", simulated.len()),
         "| id | what | scenario | expectation | held |\n|---|---|---|---|---|".to_owned(),

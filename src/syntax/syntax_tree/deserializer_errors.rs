@@ -31,7 +31,7 @@ pub(super) enum DeserializeError {
 impl fmt::Display for DeserializeError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            DeserializeError::Reported => f.write_str("already told"),
+            DeserializeError::Reported => f.write_str("already reported"),
             DeserializeError::Expected(message) | DeserializeError::Other(message) => {
                 f.write_str(message)
             }
