@@ -6,23 +6,23 @@
 mod chart;
 #[path = "../common/mod.rs"]
 mod common;
-mod crowds;
 mod diagrams;
 mod english;
 mod exercises;
 mod frame;
 mod guided_path;
 mod headline;
-mod journeys;
+mod key_bindings;
 mod kubectl;
+mod large_clusters;
+mod large_screens;
 mod lessons;
 mod map_layers;
 mod newcomer;
-mod own_keys;
 mod picture;
+mod seeking;
 mod serving;
 mod sessions;
-mod spare;
 mod stage;
 mod view_pages;
 mod views;

@@ -7,11 +7,11 @@ use expected::Expected::{self, Failed, Inconclusive, Passed};
 mod accounts;
 mod applies;
 mod expected;
-mod hindered;
 mod operators;
 mod outages;
 mod programs;
 mod storage;
+mod unsimulated;
 mod verdict;
 mod workloads;
 
