@@ -24,7 +24,7 @@ crate::texts! {
         BarWatch { tr: "izle", en: "watch" },
         BarForward { tr: "ileri sar", en: "fast-forward" },
         BarAnswer { tr: "yanıtla", en: "answer" },
-        BarPass { tr: "yanıtsız geç", en: "pass" },
+        BarPass { tr: "yanıtsız geç", en: "skip" },
         BarSkip { tr: "atla", en: "skip" },
         BarSteps { tr: "adımlar", en: "steps" },
         BarCourse { tr: "bölümler", en: "chapters" },
@@ -71,7 +71,7 @@ crate::texts! {
         TypeWord { tr: "Yanıtı yazın, Enter'a basın.", en: "Type the answer, then press Enter." },
         Unanswered {
             tr: "Henüz yanıtlamadınız. Yanıtsız geçmek için yeniden Enter'a basın.",
-            en: "You have not answered yet. Press Enter again to pass.",
+            en: "You have not answered yet. Press Enter again to skip.",
         },
         PredictLead { tr: "Tahmin edin.", en: "Make a prediction." },
         YourGuess { tr: "Tahmininiz", en: "Your guess" },
